@@ -142,6 +142,22 @@ final class MemberStatusTest {
   }
 
   @Test
+  void warnsOfVoterWhoseAgentHasStoppedCheckingItsFiles() throws Exception {
+    Instant longAgo = Instant.now().minus(Duration.ofDays(3));
+    for (String host : List.of("m1", "m2", "m3", "removed")) {
+      repository.fileSets().add(host, new FileSet(longAgo, List.of()));
+    }
+    // The agent of m3 is of an earlier build, and records no checks.
+    repository.fileSets().recordCheck("m1", Instant.now());
+    repository.fileSets().recordCheck("m2", longAgo);
+    repository.fileSets().recordCheck("removed", longAgo);
+    assertThat(warnings()).singleElement().asString().contains("m2 have not been backed up since");
+
+    keep("replacement", "ETCD_INITIAL_ADVERTISE_PEER_URLS=" + etcd.member(1).peerUrl());
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
   void warnsIfMembersCannotBeReadWithoutKeyset() throws Exception {
     Files.writeString(
         folder.resolve("agent.yaml"),

@@ -86,7 +86,9 @@ final class ObjectLockTest {
         needed =
             names(store).stream()
                 .filter(
-                    name -> !name.matches(".*/(log|parts|takeovers|hashes|checks)/.*|requests/.*"))
+                    name ->
+                        !name.matches(
+                            ".*/(log|parts|takeovers|hashes|checks)/.*|requests/.*|files/.*/checked.json"))
                 .toList();
         assertThat(String.join(" ", needed))
             .contains(

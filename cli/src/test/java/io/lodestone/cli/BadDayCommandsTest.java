@@ -96,7 +96,9 @@ final class BadDayCommandsTest {
   @Test
   void theBackupHasKeptTheFileOnce() throws IOException {
     try (Stream<Path> objects = Files.walk(folder.resolve("backup/files"))) {
-      assertThat(objects.filter(Files::isRegularFile)).hasSize(1);
+      assertThat(objects.filter(Files::isRegularFile))
+          .filteredOn(file -> !file.endsWith("checked.json"))
+          .hasSize(1);
     }
     withBackup("backup verify").succeeded();
   }

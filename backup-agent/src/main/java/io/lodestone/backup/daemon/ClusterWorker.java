@@ -178,10 +178,11 @@ final class ClusterWorker {
 
   private void run() {
     // An agent that waits for its turn keeps its files too, since each machine has its own.
+    FileKeeper keeper = new FileKeeper(Path.of("/"), plan.files(), holder.host(), clock);
     Optional<ScheduledExecutorService> keeping =
         plan.files().isEmpty()
             ? Optional.empty()
-            : Optional.of(FileKeeper.repeat(Duration.ZERO, this::keepFiles));
+            : Optional.of(FileKeeper.repeat(Duration.ZERO, () -> keepFiles(keeper)));
     ScheduledExecutorService certificates =
         Executors.newSingleThreadScheduledExecutor(
             Threads.daemons("agent-" + plan.name() + "-certificates"));
@@ -219,13 +220,12 @@ final class ClusterWorker {
     }
   }
 
-  private void keepFiles() {
+  private void keepFiles(FileKeeper keeper) {
     try (ObjectStore store = door.open()) {
       if (!plan.createsRepository()) {
         Repository unused = door.repositoryIn(store);
       }
-      new FileKeeper(Path.of("/"), plan.files(), holder.host(), clock)
-          .tryToKeep(new FileSets(store, plan.repository().cipher()));
+      keeper.tryToKeep(new FileSets(store, plan.repository().cipher()));
     } catch (IOException | LodestoneException e) {
       LOG.atDebug().setCause(e).log("cannot keep files; the worker itself reports the repository");
     }

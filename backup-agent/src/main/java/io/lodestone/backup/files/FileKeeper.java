@@ -8,6 +8,7 @@ import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.FileSets;
@@ -42,10 +43,13 @@ public final class FileKeeper {
   /** How often the files are looked at. */
   public static final Duration INTERVAL = Duration.ofMinutes(1);
 
+  private static final Duration RECORD_INTERVAL = Duration.ofHours(6);
+
   private final Path root;
   private final FileSelection selection;
   private final String host;
   private final Clock clock;
+  private volatile Instant lastRecorded = Instant.EPOCH;
 
   /**
    * @param root where the machine's {@code /} is seen
@@ -100,6 +104,21 @@ public final class FileKeeper {
       sets.add(
           host, new FileSet(Comparators.max(clock.instant(), least), List.copyOf(files.values())));
       LOG.atInfo().addKeyValue("host", host).addKeyValue("files", files.size()).log("kept files");
+    }
+    recordCheckIfDue(sets);
+  }
+
+  /** Lets a reader tell unchanged files from an agent that has stopped, or cannot read them. */
+  private void recordCheckIfDue(FileSets sets) {
+    Instant now = clock.instant();
+    if (Duration.between(lastRecorded, now).abs().compareTo(RECORD_INTERVAL) >= 0) {
+      OptionalWrites.tryWrite(
+          "the check of the kept files",
+          LOG::warn,
+          () -> {
+            sets.recordCheck(host, now);
+            lastRecorded = now;
+          });
     }
   }
 

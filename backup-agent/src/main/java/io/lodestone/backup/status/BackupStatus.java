@@ -215,7 +215,8 @@ public record BackupStatus(
     MemberWarnings members = MemberWarnings.read(repository.source(lineage).notes());
     warnings.addAll(members.warnings());
     warnings.addAll(RepairWarnings.read(repository, lineage, earlier, now));
-    warnings.addAll(KeptFileWarnings.of(repository.fileSets(), members.voters()));
+    warnings.addAll(
+        KeptFileWarnings.of(repository.fileSets(), members.voters(), asked.minus(delay)));
     List<Mark> marks = repository.marks(lineage);
     Map<Long, String> deleted =
         marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();

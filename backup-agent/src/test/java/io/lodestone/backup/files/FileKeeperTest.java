@@ -71,8 +71,32 @@ final class FileKeeperTest {
 
   private List<Path> objects() throws IOException {
     try (Stream<Path> files = Files.list(folder.resolve("backup/files/cp1"))) {
-      return files.sorted().toList();
+      return files.filter(file -> !file.endsWith("checked.json")).sorted().toList();
     }
+  }
+
+  @Test
+  void recordsOnlySuccessfulChecksAndNotEachOne() throws IOException {
+    FileSets sets = sets("backup", KEYSET);
+    FileKeeper keeper =
+        new FileKeeper(path(""), FileSelection.KNOWN, "cp1", Clock.fixed(now, ZoneOffset.UTC));
+    keeper.tryToKeep(sets);
+    assertThat(sets.lastCheck("cp1")).isEmpty();
+
+    write(CA, "key");
+    keeper.keep(sets);
+    assertThat(sets.lastCheck("cp1")).hasValue(now);
+
+    // The stored form, which later builds have to read.
+    Path note = folder.resolve("backup/files/cp1/checked.json");
+    Files.writeString(note, "{\"at\":\"1970-01-01T00:00:00Z\"}");
+    keeper.keep(sets);
+    assertThat(sets.lastCheck("cp1")).hasValue(Instant.EPOCH);
+
+    Files.writeString(note, "{}");
+    assertThatThrownBy(() -> sets.lastCheck("cp1")).hasMessageContaining("checked.json");
+    keep(FileSelection.KNOWN);
+    assertThat(sets.lastCheck("cp1")).hasValue(now);
   }
 
   @Test

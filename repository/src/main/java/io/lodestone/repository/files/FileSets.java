@@ -6,6 +6,7 @@ import io.lodestone.repository.format.FileSetHeader;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.settings.InvalidConfigException;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -31,6 +33,13 @@ public final class FileSets {
 
   private static final String ROOT = "files/";
   private static final Pattern NAME = Pattern.compile(ROOT + "([^/]+)/([0-9]{20})");
+  private static final int MAX_CHECK_BYTES = 1024;
+
+  record Check(Instant at) {
+    Check {
+      Objects.requireNonNull(at);
+    }
+  }
 
   private final ObjectStore store;
   private final ContentCipher cipher;
@@ -55,6 +64,25 @@ public final class FileSets {
     requireKeyset();
     String name = String.format(Locale.ROOT, "%s%020d", folder(host), set.at().toEpochMilli());
     store.overwrite(name, SealedObject.fileSet(cipher, name, HeaderJson.write(set)).bytes());
+  }
+
+  /** Records that a machine's newest set had its current files at this time. */
+  public void recordCheck(String host, Instant at) throws IOException {
+    store.overwrite(checkName(host), HeaderJson.write(new Check(at)));
+  }
+
+  /** The last such time. Empty if the machine's backup records none, as in earlier builds. */
+  public Optional<Instant> lastCheck(String host) throws IOException {
+    String name = checkName(host);
+    try (InputStream in = store.read(name, 0, MAX_CHECK_BYTES)) {
+      return Optional.of(HeaderJson.read(Check.class, name, ByteString.readFrom(in)).at());
+    } catch (MissingObjectException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String checkName(String host) {
+    return folder(host) + "checked.json";
   }
 
   /** The machines that have sets. */
