@@ -1,6 +1,7 @@
 package io.lodestone.backup.notify;
 
 import io.lodestone.backup.config.NotifySettings;
+import io.lodestone.repository.objects.ClientEnvironment;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.EnvironmentProxy;
 import io.lodestone.settings.InvalidConfigException;
@@ -52,12 +53,12 @@ final class HttpReceiver implements Receiver {
 
   static HttpReceiver posting(
       String name, ReloadingSecret url, Function<Notification, String> toJson) {
-    return new HttpReceiver(name, url, Optional.of(toJson), System.getenv());
+    return new HttpReceiver(name, url, Optional.of(toJson), ClientEnvironment.variables());
   }
 
   /** One that is only told that the sender lives. */
   static HttpReceiver getting(String name, ReloadingSecret url) {
-    return new HttpReceiver(name, url, Optional.empty(), System.getenv());
+    return new HttpReceiver(name, url, Optional.empty(), ClientEnvironment.variables());
   }
 
   @Override

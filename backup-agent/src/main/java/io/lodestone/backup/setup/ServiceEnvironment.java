@@ -33,12 +33,23 @@ public final class ServiceEnvironment {
 
   /** Returns the variables of an agent's unit, except for the place of its Java. */
   static Map<String, String> of(InstalledAgent agent) throws IOException {
-    Map<String, String> variables = new TreeMap<>(agent.variables());
     Path file = agent.settings().resolveSibling(AgentFiles.ENVIRONMENT);
+    return withSavedValues(agent.variables(), Files.exists(file) ? Files.readString(file) : "");
+  }
+
+  /** Returns the variables of an environment file, except for the place of Java. */
+  static Map<String, String> read(Path file) throws IOException {
+    String text = TextFile.read(file);
+    return withSavedValues(AgentFiles.variablesIn(text), text);
+  }
+
+  private static Map<String, String> withSavedValues(Map<String, String> parsed, String text) {
+    Map<String, String> variables = new TreeMap<>(parsed);
     // Saved values may have escapes and line breaks, which the reader of units does not know.
     QUOTED
-        .matcher(Files.exists(file) ? Files.readString(file) : "")
+        .matcher(text)
         .results()
+        .filter(line -> !text.substring(line.end()).contains("\n" + line.group(1) + "="))
         .forEach(
             line ->
                 variables.put(line.group(1), line.group(2).replaceAll("\\\\([\\\\\"$`])", "$1")));

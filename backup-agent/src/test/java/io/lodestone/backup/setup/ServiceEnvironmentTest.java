@@ -7,12 +7,27 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ServiceEnvironmentTest {
   @TempDir Path folder;
+
+  @Test
+  void completesOwnVariablesWithoutMixingLogins() throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("agent.env"),
+            "# by hand\r\nA=\"old\"\r\nA='new'\r\nB=agent\nAWS_SESSION_TOKEN=agent\n");
+    ServiceEnvironment.save(file, Map.of("KEYS", "{\n\"$a\"}"), Optional.of("env:KEYS"));
+    Map<String, String> own = Map.of("B", "own", "AWS_ACCESS_KEY_ID", "own");
+
+    assertThat(AgentVariables.beside(folder.resolve("agent.yaml"), own).all())
+        .isEqualTo(
+            Map.of("A", "new", "B", "own", "AWS_ACCESS_KEY_ID", "own", "KEYS", "{\n\"$a\"}"));
+  }
 
   @ParameterizedTest
   @CsvSource({

@@ -8,6 +8,7 @@ import io.lodestone.backup.config.WritableFolders;
 import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.backup.daemon.DestinationProbe;
 import io.lodestone.backup.notify.Receivers;
+import io.lodestone.backup.setup.AgentVariables;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
@@ -94,8 +95,14 @@ public final class BackupAgentCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     SettingsLocation location = Program.of(command).settingsLocation();
+    Path path = config.orElseGet(location::require);
+    // A running agent's variables are its unit's. Adding others could redirect an existing backup.
     AgentConfigFile file =
-        new AgentConfigFile(config.orElseGet(location::require), location.environment());
+        new AgentConfigFile(
+            path,
+            check || testNotifications
+                ? AgentVariables.beside(path, location.environment()).applyToProcess()
+                : location.environment());
     if (testNotifications) {
       return sendTests(file.read());
     }

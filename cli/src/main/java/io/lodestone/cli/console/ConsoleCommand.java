@@ -1,6 +1,7 @@
 package io.lodestone.cli.console;
 
 import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.backup.setup.AgentVariables;
 import io.lodestone.cli.migrate.MigrationSettings;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
@@ -127,7 +128,11 @@ public final class ConsoleCommand implements Callable<Integer> {
                 + " cannot be used with --config, which has its own settings for each cluster");
       }
     }
-    return new ConsoleConfigFile(file, System.getenv(), MigrationSettings::read).read();
+    return new ConsoleConfigFile(
+            file,
+            AgentVariables.beside(file, System.getenv()).applyToProcess(),
+            MigrationSettings::read)
+        .read();
   }
 
   private ConsoleConfig ofOptions() throws IOException {

@@ -3,6 +3,7 @@ package io.lodestone.cli.option;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.objects.ClientEnvironment;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class KeysetOption {
 
   public ContentCipher cipher() throws IOException {
     if (address.isPresent()) {
-      return Keysets.open(address.get(), System::getenv);
+      return Keysets.open(address.get(), ClientEnvironment.variables()::get);
     }
     String variable = System.getenv(VARIABLE);
     return variable == null ? ContentCipher.NONE : named(variable);

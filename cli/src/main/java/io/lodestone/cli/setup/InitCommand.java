@@ -13,6 +13,7 @@ import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.setup.AgentDelivery;
 import io.lodestone.backup.setup.AgentService;
+import io.lodestone.backup.setup.AgentVariables;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.setup.LocalCluster;
 import io.lodestone.backup.setup.RepairService;
@@ -287,7 +288,10 @@ public final class InitCommand implements Callable<Integer> {
         remote.prepare(command, hosts, arguments).entrySet()) {
       String hostName = AgentDelivery.send(file, host.getKey(), host.getValue());
       AgentDelivery.awaitKeptFiles(
-          new AgentConfigFile(file, location.environment()).read(), hostName);
+          new AgentConfigFile(
+                  file, AgentVariables.beside(file, location.environment()).applyToProcess())
+              .read(),
+          hostName);
       say(host.getKey() + ": started " + AgentUnit.UNIT);
     }
   }

@@ -6,6 +6,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.backup.setup.AgentVariables;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.settings.Booleans;
@@ -177,7 +178,8 @@ public final class SettingsDefaults {
     }
     Path file =
         Optional.ofNullable(given.get(CONFIG)).map(FilePaths::parse).orElseGet(location::require);
-    NamedCluster named = NamedCluster.read(file, name, location.environment());
+    AgentVariables variables = AgentVariables.beside(file, location.environment());
+    NamedCluster named = NamedCluster.read(file, name, variables.all());
     cluster = Optional.of(named);
     if (!explicit) {
       err.println("using cluster " + KeyText.visible(named.name() + " of " + file));
@@ -201,8 +203,21 @@ public final class SettingsDefaults {
     if (has(command, "--etcd-binary")) {
       named.etcdBinary().ifPresent(program -> options.put("--etcd-binary", program.toString()));
     }
+    if (usesConfiguredRepository(options, given)) {
+      variables.applyToProcess();
+    }
     options.keySet().removeIf(option -> given.containsKey(option) || !has(command, option));
     return arguments(options);
+  }
+
+  /** The agent's endpoint must not change the meaning of another address. */
+  private static boolean usesConfiguredRepository(
+      Map<String, String> configured, Map<String, String> given) {
+    return Stream.of(REPOSITORY, OF_STANDBY)
+        .filter(configured::containsKey)
+        .anyMatch(
+            option ->
+                !given.containsKey(option) || given.get(option).equals(configured.get(option)));
   }
 
   private static List<String> arguments(Map<String, String> options) {
@@ -270,13 +285,18 @@ public final class SettingsDefaults {
     if (given.containsKey(ENDPOINTS) || given.containsKey("--discovery-srv")) {
       return List.of();
     }
-    NamedCluster named = NamedCluster.read(location.require(), name, location.environment());
+    Path file = location.require();
+    AgentVariables variables = AgentVariables.beside(file, location.environment());
+    NamedCluster named = NamedCluster.read(file, name, variables.all());
     cluster = Optional.of(named);
     Map<String, String> options = new LinkedHashMap<>();
     addSource(named, given, options);
     options.remove("--command-timeout");
     options.put(REPOSITORY, named.repositoryAddress());
     named.keyset().ifPresent(keyset -> options.put("--keyset", keyset));
+    if (usesConfiguredRepository(options, given)) {
+      variables.applyToProcess();
+    }
     options.keySet().removeAll(given.keySet());
     return arguments(options);
   }

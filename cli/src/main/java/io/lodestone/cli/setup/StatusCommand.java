@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.ShellWords;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.backup.setup.AgentVariables;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.cli.hint.Hints;
@@ -18,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -69,10 +71,12 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     SettingsLocation location = Program.of(command).settingsLocation();
     Path file = config.orElseGet(location::require);
+    Map<String, String> environment =
+        AgentVariables.beside(file, location.environment()).applyToProcess();
     Clock clock = Clock.systemUTC();
     StatusDisplay display = new StatusDisplay(quiet);
     for (String name : only.map(List::of).orElseGet(() -> NamedCluster.names(file))) {
-      NamedCluster cluster = NamedCluster.read(file, Optional.of(name), location.environment());
+      NamedCluster cluster = NamedCluster.read(file, Optional.of(name), environment);
       try {
         display.add(
             name, BackupStatus.of(cluster, clock), () -> thinning(cluster), clock.instant());

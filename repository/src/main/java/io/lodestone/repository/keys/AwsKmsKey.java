@@ -1,6 +1,7 @@
 package io.lodestone.repository.keys;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.objects.ClientEnvironment;
 import io.lodestone.settings.InvalidConfigException;
 import java.time.Duration;
 import java.util.Map;
@@ -73,7 +74,9 @@ record AwsKmsKey(String arn, String region) implements WrappingKey {
             KmsClient.builder()
                 .region(Region.of(region))
                 .credentialsProvider(credentials)
-                .httpClientBuilder(Apache5HttpClient.builder())
+                .httpClientBuilder(
+                    Apache5HttpClient.builder()
+                        .proxyConfiguration(ClientEnvironment.awsProxy("http")))
                 .overrideConfiguration(configuration -> configuration.apiCallTimeout(TIMEOUT))
                 .build()) {
       return request.apply(kms).asByteArray();

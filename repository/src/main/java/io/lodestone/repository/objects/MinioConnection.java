@@ -86,7 +86,7 @@ final class MinioConnection {
       return address.caFile().map(ReloadingTrustManager::new);
     }
     boolean secured = "https".equals(address.endpoint().orElseThrow().getScheme());
-    return secured ? CertificateVariables.trust(System.getenv()) : Optional.empty();
+    return secured ? CertificateVariables.trust(ClientEnvironment.variables()) : Optional.empty();
   }
 
   private static SSLSocketFactory sockets(TrustManager trust) {

@@ -143,7 +143,7 @@ public final class ObjectStores {
     }
     if (address.startsWith(AZURE)) {
       AzureAddress container = AzureAddress.parse(address);
-      AzureAccount account = AzureAccount.of(container, credentials, System.getenv());
+      AzureAccount account = AzureAccount.of(container, credentials, ClientEnvironment.variables());
       return new ResumingStore(
           client.apply(() -> new AzureObjectStore(container, account, PAGE_KEYS)));
     }

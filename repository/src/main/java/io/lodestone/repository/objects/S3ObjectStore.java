@@ -111,6 +111,8 @@ public final class S3ObjectStore implements ObjectStore {
         Apache5HttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT);
     if (address.endpoint().map(URI::getScheme).orElse("https").equals("https")) {
       http.proxyConfiguration(proxyForHttps());
+    } else {
+      http.proxyConfiguration(ClientEnvironment.awsProxy("http"));
     }
     address
         .caFile()
@@ -159,7 +161,7 @@ public final class S3ObjectStore implements ObjectStore {
    * suffix.
    */
   private static ProxyConfiguration proxyForHttps() {
-    ProxyConfiguration said = ProxyConfiguration.builder().scheme("https").build();
+    ProxyConfiguration said = ClientEnvironment.awsProxy("https");
     if (said.host() == null) {
       return said;
     }

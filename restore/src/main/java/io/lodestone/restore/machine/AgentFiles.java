@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,6 +18,11 @@ public final class AgentFiles {
   public static final String ENVIRONMENT = "agent.env";
 
   private AgentFiles() {}
+
+  /** Parses the text of an environment file. Escapes stay as they are. */
+  public static Map<String, String> variablesIn(String text) {
+    return UnitFile.variablesIn(text);
+  }
 
   public static boolean includes(String path) {
     return Path.of(path).normalize().startsWith("/etc/lodestone");

@@ -175,10 +175,16 @@ record UnitFile(
         .flatMap(word -> assignment(word).stream())
         .forEach(variable -> environment.put(variable.getKey(), variable.getValue()));
     for (String file : settings.get("EnvironmentFile")) {
-      assignments(machine.text(withoutDash(file)).orElse(""))
-          .forEach(variable -> environment.put(variable.getKey(), unquoted(variable.getValue())));
+      environment.putAll(variablesIn(machine.text(withoutDash(file)).orElse("")));
     }
     return environment;
+  }
+
+  static Map<String, String> variablesIn(String environmentFile) {
+    Map<String, String> variables = new HashMap<>();
+    assignments(environmentFile)
+        .forEach(variable -> variables.put(variable.getKey(), unquoted(variable.getValue())));
+    return variables;
   }
 
   private static String withoutDash(String path) {

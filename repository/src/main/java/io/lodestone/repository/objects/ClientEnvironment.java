@@ -1,0 +1,108 @@
+package io.lodestone.repository.objects;
+
+import com.google.common.base.Splitter;
+import io.lodestone.api.LodestoneException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
+
+/**
+ * The variables that the clients of object stores and key services see. Java cannot set a variable,
+ * so added ones reach the libraries as system properties. Like the environment, they apply to the
+ * whole process, but child processes do not inherit them. Thread-safe.
+ */
+@NullMarked
+public final class ClientEnvironment {
+  private static final Map<String, String> AWS_PROPERTIES =
+      Map.ofEntries(
+          Map.entry("AWS_ENDPOINT_URL", "aws.endpointUrl"),
+          Map.entry("AWS_ENDPOINT_URL_S3", "aws.endpointUrlS3"),
+          Map.entry("AWS_ENDPOINT_URL_KMS", "aws.endpointUrlKms"),
+          Map.entry("AWS_ENDPOINT_URL_STS", "aws.endpointUrlSts"),
+          Map.entry("AWS_REGION", "aws.region"),
+          Map.entry("AWS_ACCESS_KEY_ID", "aws.accessKeyId"),
+          Map.entry("AWS_SECRET_ACCESS_KEY", "aws.secretAccessKey"),
+          Map.entry("AWS_SESSION_TOKEN", "aws.sessionToken"),
+          Map.entry("AWS_PROFILE", "aws.profile"),
+          Map.entry("AWS_CONFIG_FILE", "aws.configFile"),
+          Map.entry("AWS_SHARED_CREDENTIALS_FILE", "aws.sharedCredentialsFile"),
+          Map.entry("AWS_ROLE_ARN", "aws.roleArn"),
+          Map.entry("AWS_WEB_IDENTITY_TOKEN_FILE", "aws.webIdentityTokenFile"),
+          Map.entry("AWS_EC2_METADATA_DISABLED", "aws.disableEc2Metadata"));
+  private static final Map<String, String> ADDED = new ConcurrentHashMap<>();
+
+  private ClientEnvironment() {}
+
+  /** Adds a variable for the clients that are created from now on. Only a program may call this. */
+  public static void add(String name, String value) {
+    ADDED.put(name, value);
+    if (AWS_PROPERTIES.containsKey(name)) {
+      System.getProperties().putIfAbsent(AWS_PROPERTIES.get(name), value);
+    }
+    if (name.startsWith("AWS_") || name.startsWith("MINIO_")) {
+      System.getProperties().putIfAbsent(name, value); // MinIO's client uses the variable's name.
+    }
+  }
+
+  /** Returns the variables of the process and the added ones. */
+  public static Map<String, String> variables() {
+    Map<String, String> all = new HashMap<>(System.getenv());
+    all.putAll(ADDED);
+    return all;
+  }
+
+  /**
+   * Returns the proxy that the AWS SDK would choose if it saw the added variables. The JVM's proxy
+   * properties cannot carry them, since those also apply to connections to etcd.
+   */
+  public static ProxyConfiguration awsProxy(String scheme) {
+    ProxyConfiguration own = ProxyConfiguration.builder().scheme(scheme).build();
+    Optional<URI> added =
+        added(scheme + "_proxy")
+            .filter(url -> url.contains("://"))
+            .map(ClientEnvironment::parseProxy);
+    if (own.host() != null || added.isEmpty()) {
+      return own;
+    }
+    URI url = added.get();
+    ProxyConfiguration.Builder proxy =
+        ProxyConfiguration.builder()
+            .endpoint(
+                URI.create(
+                    "http://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort())))
+            .nonProxyHosts(
+                Splitter.on(',')
+                    .trimResults()
+                    .omitEmptyStrings()
+                    .splitToStream(added("no_proxy").orElse(""))
+                    .map(host -> host.toLowerCase(Locale.ROOT).replace("*", ".*?"))
+                    .collect(Collectors.toSet()));
+    if (url.getUserInfo() != null) {
+      List<String> login = Splitter.on(':').limit(2).splitToList(url.getUserInfo());
+      proxy.username(login.get(0)).password(login.size() > 1 ? login.get(1) : "");
+    }
+    return proxy.build();
+  }
+
+  private static Optional<String> added(String name) {
+    return Optional.ofNullable(ADDED.getOrDefault(name, ADDED.get(name.toUpperCase(Locale.ROOT))));
+  }
+
+  private static URI parseProxy(String url) {
+    try {
+      return new URI(url).parseServerAuthority();
+    } catch (URISyntaxException e) {
+      // Its message would show the password.
+      throw new LodestoneException(
+          "the agent's proxy variable is not a URL: " + e.getReason(), "write http://HOST:PORT");
+    }
+  }
+}
