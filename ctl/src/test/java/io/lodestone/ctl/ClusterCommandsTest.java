@@ -18,11 +18,13 @@ import io.lodestone.ctl.command.FailureReport;
 import io.lodestone.ctl.syntax.Argument;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdMember;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.CertificateAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +63,37 @@ final class ClusterCommandsTest {
 
   private RunningCtl start(EtcdCluster cluster, String line) throws IOException {
     return RunningCtl.start(folder, cluster.endpoints(), line);
+  }
+
+  @Test
+  void sendsNoAuthStatusDuringUpgradeFrom34() throws Exception {
+    try (EtcdCluster old = EtcdCluster.of(EtcdRelease.of("3.4"), folder).members(2).start()) {
+      EtcdMember second = old.member(1);
+      second.close();
+      try (EtcdMember upgraded =
+          new EtcdMember(
+              ETCD,
+              second.name(),
+              URI.create("//" + second.endpoint()).getPort(),
+              URI.create(second.peerUrl()).getPort(),
+              second.dataDir(),
+              List.of())) {
+        upgraded.start();
+        List<String> newer = List.of(upgraded.endpoint());
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(() -> RunningCtl.run(folder, newer, "put k before"));
+
+        try (RunningCtl status = RunningCtl.start(folder, newer, "auth status")) {
+          assertThat(status.exitCode()).isOne();
+          assertThat(status.output()).contains("was not sent", "code = Unimplemented");
+        }
+
+        assertThat(RunningCtl.run(folder, old.endpoints().subList(0, 1), "put k after"))
+            .contains("OK");
+      }
+    }
+    assertThat(run(etcd, "auth status")).contains("Authentication Status: false");
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.lodestone.client;
 
+import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusRequest;
@@ -37,16 +39,30 @@ final class AuthStatusSupport {
    */
   boolean isSupported(EtcdConnection cluster, Supplier<Endpoint> lastAnswered) {
     if (!supported) {
+      supported = probe(cluster, lastAnswered);
+    }
+    return supported;
+  }
+
+  private static boolean probe(EtcdConnection cluster, Supplier<Endpoint> lastAnswered) {
+    try {
       String version =
           cluster
               .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
               .getVersion();
-      supported =
-          version.startsWith("3.5.")
-              ? !hasOldMember(cluster, lastAnswered.get())
-              : !isTooOld(version);
+      return version.startsWith("3.5.")
+          ? !hasOldMember(cluster, lastAnswered.get())
+          : !isTooOld(version);
+    } catch (StoreException e) {
+      // A user who may not ask for the members' status may still be allowed AuthStatus.
+      if ((e.code() == ErrorCode.USER_EMPTY || e.code() == ErrorCode.PERMISSION_DENIED)
+          && clusterVersion(cluster.options(), lastAnswered.get())
+              .filter(version -> !isTooOld(version))
+              .isPresent()) {
+        return true;
+      }
+      throw e;
     }
-    return supported;
   }
 
   private static boolean hasOldMember(EtcdConnection cluster, Endpoint asked) {

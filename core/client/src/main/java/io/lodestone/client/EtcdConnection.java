@@ -426,7 +426,7 @@ public final class EtcdConnection implements AutoCloseable {
    */
   public OptionalLong authRevision() {
     try {
-      if (!authStatus.isSupported(this, () -> endpoints().get(preferred.get()))) {
+      if (!supportsAuthStatus()) {
         return OptionalLong.empty();
       }
       return OptionalLong.of(
@@ -438,6 +438,11 @@ public final class EtcdConnection implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** Whether AuthStatus may be sent. A member of 3.4 crashes if one of 3.5 takes that request. */
+  public boolean supportsAuthStatus() {
+    return authStatus.isSupported(this, () -> endpoints().get(preferred.get()));
   }
 
   public long clusterId() {

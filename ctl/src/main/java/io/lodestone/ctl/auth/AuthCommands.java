@@ -2,6 +2,7 @@ package io.lodestone.ctl.auth;
 
 import io.grpc.MethodDescriptor;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AuthDisableRequest;
 import io.lodestone.api.etcdserverpb.AuthEnableRequest;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
@@ -12,6 +13,7 @@ import io.lodestone.api.etcdserverpb.AuthUserGrantRoleRequest;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.connection.RpcFailure;
+import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
 import java.io.IOException;
 
@@ -28,6 +30,10 @@ public final class AuthCommands {
               "status", "Prints whether authentication is on.", AuthCommands::status));
 
   private static final String ROOT = "root";
+
+  /** What etcdctl prints for {@code auth status} at a member of 3.4. Scripts may look for it. */
+  private static final String ANSWER_OF_34 =
+      "rpc error: code = Unimplemented desc = unknown method AuthStatus for service etcdserverpb.Auth";
 
   private AuthCommands() {}
 
@@ -63,6 +69,14 @@ public final class AuthCommands {
 
   private static void status(Invocation call) throws IOException, InterruptedException {
     call.requireOperands(0);
+    if (!call.cluster().connected(call.timeout()).supportsAuthStatus()) {
+      throw new CtlFailure(
+          CtlFailure.FAILED,
+          ANSWER_OF_34,
+          new LodestoneException(
+              "the request was not sent, since it can crash this cluster's members of etcd 3.4",
+              "run 'user list' without a login, which is refused if authentication is on"));
+    }
     AuthStatusResponse status =
         call.cluster()
             .read(
