@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @EnabledIf("io.lodestone.cli.SystemdMachine#isPossible")
 final class MigrateHostsTest {
+  /** Sends each ssh the signal of a closed terminal, once it has connected. */
+  private static final String HANG_UP = "PermitLocalCommand yes\nLocalCommand kill -HUP $PPID\n";
+
   @TempDir Path folder;
 
   private final List<Integer> ports = FreePorts.take(3);
@@ -79,7 +82,7 @@ final class MigrateHostsTest {
     machine.run("systemctl start ssh");
     Files.writeString(
         folder.resolve("ssh_config"),
-        "Port " + ports.get(2) + "\n" + SystemdMachine.sshSettings(key));
+        "Port " + ports.get(2) + "\n" + HANG_UP + SystemdMachine.sshSettings(key));
   }
 
   private Cli.Outcome migrate(EtcdCluster source) {

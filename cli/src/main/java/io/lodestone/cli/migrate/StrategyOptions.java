@@ -161,7 +161,7 @@ final class StrategyOptions {
   Hosts connect(Duration timeout) {
     return new Hosts(
         host -> {
-          RemoteProgram program = ssh.programOn(host);
+          RemoteProgram program = programOn(host);
           if (RemoteProgram.installedFolder().isPresent()) {
             program =
                 program.withBuild(
@@ -172,6 +172,11 @@ final class StrategyOptions {
           return program.command("migrate receive --serve");
         },
         timeout);
+  }
+
+  /** A migration outlives its terminal, so its connections must too. */
+  private RemoteProgram programOn(String host) {
+    return ssh.programOn(host).ignoringHangup();
   }
 
   Layout findLayout(ClientOptions source, Hosts connections)
@@ -207,7 +212,8 @@ final class StrategyOptions {
                       .toList();
             }
             for (String host : sourceHosts) {
-              MemberRetirement.request(host, ssh.command(host, "migrate receive --retire"), inUse);
+              MemberRetirement.request(
+                  host, programOn(host).command("migrate receive --retire"), inUse);
             }
           });
     }
@@ -237,7 +243,8 @@ final class StrategyOptions {
       migration.hosts(
           (member, directory) -> {
             String host = hosts.get(members.indexOf(member));
-            MemberDelivery.send(host, ssh.command(host, "migrate receive"), member, directory);
+            MemberDelivery.send(
+                host, programOn(host).command("migrate receive"), member, directory);
           });
     }
   }

@@ -24,11 +24,6 @@ public final class SshOptions {
               + " lodestone'; default: lodestone")
   private String remoteCommand = "lodestone";
 
-  /** The command that runs this program on {@code host}, with arguments that its shell splits. */
-  public List<String> command(String host, String arguments) {
-    return programOn(host).command(arguments);
-  }
-
   public RemoteProgram programOn(String host) {
     List<String> command = new ArrayList<>(Splitter.on(' ').omitEmptyStrings().splitToList(ssh));
     command.addAll(List.of("--", host.strip()));

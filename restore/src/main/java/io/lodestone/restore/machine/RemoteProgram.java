@@ -70,6 +70,15 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
     return shell(program + " " + arguments);
   }
 
+  /**
+   * Returns the same with an ssh that ignores SIGHUP. Unlike one in a session of its own, it can
+   * still prompt on the terminal. Its input ends when this process does.
+   */
+  public RemoteProgram ignoringHangup() {
+    Stream<String> wrapper = Stream.of("/bin/sh", "-c", "trap '' HUP; exec \"$@\"", "sh");
+    return new RemoteProgram(host, Stream.concat(wrapper, ssh.stream()).toList(), program);
+  }
+
   private List<String> shell(String line) {
     return Stream.concat(ssh.stream(), Stream.of(line)).toList();
   }
