@@ -12,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Machines extends Closeable {
+  /** The name of the checks that say what the new machines do not get. The report repeats them. */
+  String LEFT_OUT = "left out";
 
   /** Checks whether the changes can succeed, and describes them. Valid before the first change. */
   List<PreflightCheck> check() throws IOException, InterruptedException;

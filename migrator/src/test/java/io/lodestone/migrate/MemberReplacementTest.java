@@ -123,6 +123,7 @@ final class MemberReplacementTest {
       assertThatThrownBy(migration(source, joining).build()::run)
           .hasMessageContaining("was started with access to the members' machines");
 
+      assertThat(migration.report().leftToDo()).isEmpty();
       machines.clients.clear();
       builder.build().run();
 
@@ -137,6 +138,8 @@ final class MemberReplacementTest {
               "RETIRE_MEMBER",
               "close");
       assertThat(migration.report().sourceRetired()).isTrue();
+      assertThat(migration.report().leftToDo())
+          .containsExactly("no repair; install it", "no log file; read the journal");
     }
   }
 

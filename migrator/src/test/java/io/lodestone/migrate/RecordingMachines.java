@@ -25,7 +25,10 @@ final class RecordingMachines implements Machines {
 
   @Override
   public List<PreflightCheck> check() {
-    return List.of(PreflightCheck.fine("machines", "all answer"));
+    return List.of(
+        PreflightCheck.fine("machines", "all answer"),
+        PreflightCheck.warning(LEFT_OUT, "no repair", "install it"),
+        PreflightCheck.warning(LEFT_OUT, "no log file", "read the journal"));
   }
 
   @Override

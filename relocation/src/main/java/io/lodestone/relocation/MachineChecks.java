@@ -1,5 +1,6 @@
 package io.lodestone.relocation;
 
+import io.lodestone.migrate.Machines;
 import com.google.common.collect.Sets;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
@@ -86,20 +87,13 @@ final class MachineChecks {
       if (!differing.isEmpty()) {
         checks.add(
             PreflightCheck.warning(
-                "settings",
-                member.name()
+                Machines.LEFT_OUT,
+ member.name()
                     + " differs from "
                     + old.model().name()
                     + " in "
                     + String.join(", ", differing),
                 "the new members get the settings of the first source host"));
-      }
-      if (member.repairsItself()) {
-        checks.add(
-            PreflightCheck.warning(
-                "settings",
-                "automatic repair is not carried over",
-                "set it up on the new machines afterwards"));
       }
     }
   }
@@ -138,6 +132,9 @@ final class MachineChecks {
                 + ", with the settings of "
                 + old.model().name()));
     checks.addAll(new MemberFiles(hosts, old, target, machine).check());
+    for (OldMember.Facts member : old.members().values()) {
+      checks.addAll(Omissions.of(member, target, machine.unitOptions()));
+    }
     settings(
         hosts.ask(
             target.host(),
@@ -171,18 +168,7 @@ final class MachineChecks {
         .forEach(
             (from, to) -> checks.add(PreflightCheck.fine("settings", from + " becomes " + to)));
     for (String flag : result.dropped()) {
-      checks.add(
-          PreflightCheck.warning(
-              "settings",
-              flag + " is left out, since the new etcd refuses it",
-              "check that you can do without it"));
-    }
-    for (String flag : MemberSettings.localFiles(old.model().settings())) {
-      checks.add(
-          PreflightCheck.warning(
-              "settings",
-              flag + " is left out, since it needs a folder of the old machine",
-              "the WAL will be in the data directory, and the log in the journal"));
+      checks.add(Omissions.warning(flag, "the new etcd refuses it, so check that you can do without it"));
     }
   }
 
@@ -218,6 +204,7 @@ final class MachineChecks {
     checks.add(
         PreflightCheck.fine(
             "kubeadm", "kubeadm-config gets the external etcd, which kubeadm does not upgrade"));
+    checks.add(PreflightCheck.fine("kubeadm", "the new members get etcd's settings, but not its pod's resources, probes or other variables"));
   }
 
   private void backup() throws IOException, InterruptedException {
@@ -232,10 +219,11 @@ final class MachineChecks {
     String bundle = hosts.ask(old.agents().get(0), host -> host.exportAgent(layout.allEndpoints()));
     for (String name : layout.newHosts()) {
       attempt("backup", name, host -> host.requireRoomForAgent(bundle));
+      attempt("backup", name, host -> host.leftOutOfAgent(bundle).forEach((what, hint) -> checks.add(Omissions.warning(what, hint))));
     }
     checks.add(
         PreflightCheck.fine(
-            "backup", "agents start on the new machines, and continue the same history"));
+            "backup", "agents start on the new machines, and continue the same history; they get the settings and variables of " + old.agents().get(0) + ", in a standard unit"));
   }
 
   private void attempt(String subject, String host, Hosts.Action check)

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusters the settings of each cluster, with the defaults filled in
  * @param files the content of the files that the settings name, by their paths
  * @param variables those of the agent's unit
+ * @param omitted the names of the settings that are not exported
+ * @param hasAwsFolder whether the exporting machine has {@link #AWS_FOLDER}
  */
 @NullMarked
 record AgentBundle(
@@ -44,7 +46,12 @@ record AgentBundle(
     Map<String, Object> common,
     Map<String, Map<String, Object>> clusters,
     Map<String, String> files,
-    Map<String, String> variables) {
+    Map<String, String> variables,
+    List<String> omitted,
+    boolean hasAwsFolder) {
+  /** It is not copied, since it may have logins that the backup does not need. */
+  private static final String AWS_FOLDER = "/root/.aws";
+
   private static final Pattern FILE_SETTING = Pattern.compile(".*-file|keyset|cacert|cert|key");
   private static final String SOURCE = "source";
   private static final String KEEP_FILES = "keep-files";
@@ -54,10 +61,13 @@ record AgentBundle(
     Map<String, Object> root = YamlText.group(new YamlFile(agent.settings()).values());
     Map<String, Map<String, Object>> clusters = new LinkedHashMap<>();
     Map<String, String> files = new TreeMap<>();
+    List<String> omitted = new ArrayList<>();
     for (String name : names) {
       Map<String, Object> cluster =
           merge(root.get("defaults"), YamlText.group(root.get("clusters")).get(name));
-      cluster.remove("moves-to");
+      if (cluster.remove("moves-to") != null) {
+        omitted.add("moves-to");
+      }
       clusters.put(name, cluster);
       Map<String, Object> source = YamlText.group(cluster.get(SOURCE));
       boolean replaced =
@@ -67,9 +77,18 @@ record AgentBundle(
         files.put(path, TextFile.read(Path.of(path)));
       }
     }
+    if (root.containsKey("console")) {
+      omitted.add("console");
+    }
     root.keySet().retainAll(Set.of("listen", "spool-directory"));
     return new AgentBundle(
-        agent.settings().toString(), root, clusters, files, ServiceEnvironment.of(agent));
+        agent.settings().toString(),
+        root,
+        clusters,
+        files,
+        ServiceEnvironment.of(agent),
+        omitted,
+        Files.isDirectory(agent.machine().resolve(AWS_FOLDER)));
   }
 
   private static Map<String, Object> merge(@Nullable Object defaults, @Nullable Object own) {
@@ -131,6 +150,38 @@ record AgentBundle(
     boolean beside = DurableFiles.parent(file).equals(Path.of(origin).getParent());
     return settings.resolveSibling(
         beside ? String.valueOf(file.getFileName()) : path.substring(1).replace('/', '_'));
+  }
+
+  /** Returns what an agent on {@code machine} would lack, each with what to do about it. */
+  Map<String, String> leftOutOn(Machine machine) {
+    Map<String, String> hints = new LinkedHashMap<>();
+    if (hasAwsFolder && Files.notExists(machine.resolve(AWS_FOLDER))) {
+      hints.put(
+          AWS_FOLDER,
+          "if the backup logs in with it, its new agent needs it to start: scp -rp "
+              + AWS_FOLDER
+              + " root@"
+              + machine.hostName()
+              + ":");
+    }
+    for (String setting : omitted) {
+      hints.put(
+          "the agent's setting " + setting,
+          "if you need it, add it to " + AgentFiles.SETTINGS + " after the migration");
+    }
+    Path settings = machine.resolve(AgentFiles.SETTINGS);
+    clusters.values().stream()
+        .flatMap(cluster -> items(cluster.get(KEEP_FILES)).stream())
+        .map(entry -> place(entry, settings))
+        .filter(path -> path.isAbsolute() && Files.notExists(path))
+        .filter(path -> !path.equals(settings) && !filesBeside(settings).containsKey(path))
+        .forEach(
+            path ->
+                hints.put(
+                    path + " in keep-files",
+                    "if you need it, copy it to the new machines, and list it in their "
+                        + AgentFiles.SETTINGS));
+    return hints;
   }
 
   /** Returns the folders, programs and files that the agent needs, and that are not copied. */

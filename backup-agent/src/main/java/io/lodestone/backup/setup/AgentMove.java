@@ -76,6 +76,11 @@ public final class AgentMove {
     }
   }
 
+  /** Returns what {@link #install} would not carry over, each with what to do about it. */
+  public Map<String, String> leftOut(String bundle) {
+    return parse(bundle, AgentBundle.class).leftOutOn(machine);
+  }
+
   /**
    * Starts an agent beside the running {@code etcd.service}, and waits until its files are kept.
    */

@@ -277,6 +277,25 @@ final class AgentMoveTest {
   }
 
   @Test
+  void namesWhatItDoesNotCarryOver() throws Exception {
+    assertThat(fresh.move.leftOut(old.move.export(members))).isEmpty();
+    old.write("/root/.aws/credentials", "[default]");
+    Path absent = folder.resolve("absent");
+    Files.writeString(
+        old.settings,
+        Files.readString(old.settings)
+                .replace("keep-files: [", "keep-files: [auto, " + absent + ", ")
+            + "console: {listen: '127.0.0.1:0'}\n");
+    String bundle = old.move.export(members);
+
+    assertThat(fresh.move.leftOut(bundle))
+        .containsOnlyKeys("/root/.aws", "the agent's setting console", absent + " in keep-files");
+
+    fresh.write("/root/.aws/credentials", "[default]");
+    assertThat(fresh.move.leftOut(bundle)).doesNotContainKey("/root/.aws");
+  }
+
+  @Test
   void readsRepositoryWithVariablesOfUnit() throws Exception {
     Path keyset = old.settings.resolveSibling("shop.keyset.json");
     old.write(

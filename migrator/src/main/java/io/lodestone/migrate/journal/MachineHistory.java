@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** What a journal says about the changes to machines. Immutable. */
 @NullMarked
 public final class MachineHistory {
   private Optional<List<MachineChange>> plan = Optional.empty();
+  private List<String> leftOut = List.of();
+  private boolean done;
 
   /** In the order of the first attempts. */
   private final Map<MachineChange, String> statesBefore = new LinkedHashMap<>();
@@ -40,7 +43,11 @@ public final class MachineHistory {
 
   private void add(JournalEntry entry) {
     switch (entry.event()) {
-      case MACHINES_PLANNED -> plan = Optional.of(parsePlan(entry.fact("changes")));
+      case MACHINES_PLANNED -> {
+        plan = Optional.of(parsePlan(entry.fact("changes")));
+        leftOut = entry.facts().getOrDefault("leftOut", "").lines().toList();
+      }
+      case ENDED -> done = MigrationOutcome.DONE.name().equals(entry.facts().get("outcome"));
       case CHANGING_MACHINE -> {
         statesBefore.putIfAbsent(changeIn(entry), entry.fact("before"));
         newest.put(changeIn(entry), entry);
@@ -70,8 +77,10 @@ public final class MachineHistory {
   }
 
   /** The facts of the plan's entry. etcd allows no comma in a member's name. */
-  public static Map<String, String> facts(List<MachineChange> plan) {
+  public static Map<String, String> facts(List<MachineChange> plan, List<String> leftOut) {
     return Map.of(
+        "leftOut",
+        String.join("\n", leftOut),
         "changes",
         plan.stream().map(one -> one.kind() + "=" + one.member()).collect(Collectors.joining(",")));
   }
@@ -120,11 +129,17 @@ public final class MachineHistory {
     return !retirements.isEmpty() && retirements.stream().allMatch(this::isApplied);
   }
 
-  /** Describes each step that was given up, and is left to the operator. */
+  /** Describes what the plan does not carry over to the new machines. */
+  public List<String> leftOut() {
+    return leftOut;
+  }
+
+  /** Describes each step that was given up, and once the cluster has moved, what was left out. */
   public List<String> leftToDo() {
-    return newest.values().stream()
-        .filter(entry -> entry.event() == Event.SKIPPED_MACHINE)
-        .map(entry -> entry.facts().getOrDefault("message", entry.fact("member")))
-        .toList();
+    Stream<String> skipped =
+        newest.values().stream()
+            .filter(entry -> entry.event() == Event.SKIPPED_MACHINE)
+            .map(entry -> entry.facts().getOrDefault("message", entry.fact("member")));
+    return (done ? Stream.concat(skipped, leftOut.stream()) : skipped).toList();
   }
 }

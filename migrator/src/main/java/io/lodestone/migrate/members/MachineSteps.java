@@ -6,6 +6,7 @@ import io.lodestone.concurrent.Interrupts;
 import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.Machines;
+import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MachineHistory;
 import io.lodestone.migrate.remedy.MigrationRemedy;
@@ -76,11 +77,16 @@ final class MachineSteps implements AutoCloseable {
         .toList();
   }
 
-  void recordPlan() throws IOException, InterruptedException {
+  void recordPlan(List<PreflightCheck> checks) throws IOException, InterruptedException {
     if (machines.isPresent()) {
       List<MachineChange> plan = machines.get().plan();
-      if (!history().plan().equals(Optional.of(plan))) {
-        tracker.recordIntent(Event.MACHINES_PLANNED, MachineHistory.facts(plan));
+      List<String> leftOut =
+          checks.stream()
+              .filter(check -> check.name().equals(Machines.LEFT_OUT))
+              .map(check -> check.detail() + "; " + check.hint())
+              .toList();
+      if (!history().plan().equals(Optional.of(plan)) || !history().leftOut().equals(leftOut)) {
+        tracker.recordIntent(Event.MACHINES_PLANNED, MachineHistory.facts(plan, leftOut));
       }
     }
   }

@@ -96,8 +96,9 @@ public final class MemberReplacement implements TransferMethod, Transition {
     Membership members = membership(tracker::checkRequests);
     if (tracker.stage() == Stage.PREPARING) {
       tracker.enter(Phase.PREFLIGHT);
-      tracker.require(probes.preflight());
-      machines.recordPlan();
+      List<PreflightCheck> checks = probes.preflight();
+      tracker.require(checks);
+      machines.recordPlan(checks);
       String ids =
           members.list().stream()
               .map(one -> Long.toHexString(one.getID()))

@@ -55,10 +55,13 @@ final class MachineHistoryTest {
                 List.of(Kind.values()).get(random.nextInt(Kind.values().length)),
                 "a=:\" é-1".substring(random.nextInt(8))));
       }
+      List<String> leftOut = plan.stream().map(MachineChange::toString).toList();
       JournalEntry entry =
-          new JournalEntry(Instant.EPOCH, Event.MACHINES_PLANNED, MachineHistory.facts(plan));
+          new JournalEntry(
+              Instant.EPOCH, Event.MACHINES_PLANNED, MachineHistory.facts(plan, leftOut));
 
       assertThat(MachineHistory.of(List.of(entry)).plan()).hasValue(plan);
+      assertThat(MachineHistory.of(List.of(entry)).leftOut()).isEqualTo(leftOut);
     }
   }
 

@@ -70,6 +70,8 @@ public interface Host extends Closeable {
 
   void requireRoomForAgent(String bundle) throws IOException, InterruptedException;
 
+  Map<String, String> leftOutOfAgent(String bundle) throws IOException, InterruptedException;
+
   void installAgent(String bundle, List<String> endpoints) throws IOException, InterruptedException;
 
   void uninstallAgent() throws IOException, InterruptedException;

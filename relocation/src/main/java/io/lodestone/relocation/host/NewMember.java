@@ -1,6 +1,7 @@
 package io.lodestone.relocation.host;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Maps;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.setup.LocalCluster;
@@ -69,9 +70,14 @@ public final class NewMember {
    * What the machine has.
    *
    * @param certificates those in {@link #PKI} that have their key beside them, in PEM, by file name
+   * @param unitOptions those of its systemd unit, without the variables, which the drop-in clears
    */
   public record Facts(
-      String hostName, String etcdVersion, State state, Map<String, String> certificates) {}
+      String hostName,
+      String etcdVersion,
+      State state,
+      Map<String, String> certificates,
+      Map<String, String> unitOptions) {}
 
   NewMember(Machine machine) {
     this.machine = machine;
@@ -128,7 +134,8 @@ public final class NewMember {
         EtcdProgram.version(etcd, List.of())
             .orElseThrow(() -> withoutPackage(etcd + " --version has failed")),
         new State(enabled, unit.wanted(), machine.list(PKI)),
-        certificates);
+        certificates,
+        Maps.filterKeys(unit.options(machine), name -> !name.matches("[A-Z\\d_]+|[a-z].*")));
   }
 
   SettingsUpgrade.Result upgrade(Map<String, String> settings)

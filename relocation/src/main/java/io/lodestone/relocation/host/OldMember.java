@@ -1,5 +1,6 @@
 package io.lodestone.relocation.host;
 
+import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.CertificateDraft;
 import io.lodestone.restore.machine.Installation;
@@ -8,6 +9,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberRetirement;
 import io.lodestone.restore.machine.RemoteProgram;
 import io.lodestone.restore.machine.StaticPod;
+import io.lodestone.restore.machine.SystemdService;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.tls.PemFiles;
 import java.io.IOException;
@@ -45,6 +47,7 @@ public final class OldMember {
    * What a new member inherits. Prints without its secrets.
    *
    * @param settings by flag; those that name shared files have the paths of a new machine
+   * @param unitOptions what its systemd unit sets beside those; a new member does not get them
    * @param sharedFiles their content in Base64, by name
    * @param certificates in PEM, by flag
    */
@@ -55,6 +58,7 @@ public final class OldMember {
       boolean repairsItself,
       boolean runsAgentOfOtherBuild,
       Map<String, String> settings,
+      Map<String, String> unitOptions,
       Map<String, String> sharedFiles,
       Map<String, String> certificates) {
     @Override
@@ -105,6 +109,9 @@ public final class OldMember {
             .anyMatch(unit -> unit.startsWith("lodestone-repair")),
         runsAgentOfOtherBuild(),
         settings,
+        member.member() instanceof SystemdService unit
+            ? Maps.filterKeys(unit.options(machine), name -> !name.matches("ETCD(CTL)?_.*"))
+            : Map.of(),
         shared,
         certificates);
   }

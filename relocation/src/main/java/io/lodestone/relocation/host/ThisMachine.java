@@ -165,6 +165,11 @@ public final class ThisMachine implements Host {
   }
 
   @Override
+  public Map<String, String> leftOutOfAgent(String bundle) {
+    return agent.leftOut(bundle);
+  }
+
+  @Override
   public void installAgent(String bundle, List<String> endpoints)
       throws IOException, InterruptedException {
     change(() -> agent.install(bundle, endpoints));

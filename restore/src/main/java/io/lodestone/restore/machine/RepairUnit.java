@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param agent has the program and the settings to use
  */
 public record RepairUnit(AgentUnit agent, String etcdUnit) {
+  static final String DROP_IN = ".d/lodestone-repair.conf";
   private static final String FOLDER = "/etc/systemd/system/";
 
   /** Fails with a hint unless the machine's etcd is a systemd unit that this user can change. */
@@ -60,7 +61,7 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) {
     systemctl("start", "--", name());
     boolean always =
         systemctl("show", "--value", "--property=Restart", "--", etcdUnit).equals("always");
-    write(etcdUnit + ".d/lodestone-repair.conf", dropInText(always ? "always" : "on-failure"));
+    write(etcdUnit + DROP_IN, dropInText(always ? "always" : "on-failure"));
     systemctl("daemon-reload");
   }
 

@@ -65,18 +65,7 @@ record UnitFile(
 
   /** Empty if there is no such service, or it has no command. */
   static Optional<UnitFile> read(Machine machine, String name) throws IOException {
-    ListMultimap<String, String> settings = ArrayListMultimap.create();
-    for (String path : files(machine, name)) {
-      assignments(machine.text(path).orElse(""))
-          .forEach(
-              (setting) -> {
-                if (setting.getValue().isEmpty()) {
-                  settings.removeAll(setting.getKey());
-                } else {
-                  settings.put(setting.getKey(), specify(setting.getValue(), name, machine));
-                }
-              });
-    }
+    ListMultimap<String, String> settings = settings(machine, name, files(machine, name));
     if (!settings.containsKey("ExecStart")) {
       return Optional.empty();
     }
@@ -88,6 +77,42 @@ record UnitFile(
             environment,
             last(settings, "User"),
             last(settings, "WorkingDirectory").map(UnitFile::withoutDash).orElse("/")));
+  }
+
+  private static ListMultimap<String, String> settings(
+      Machine machine, String name, List<String> files) throws IOException {
+    ListMultimap<String, String> settings = ArrayListMultimap.create();
+    for (String path : files) {
+      assignments(machine.text(path).orElse(""))
+          .forEach(
+              (setting) -> {
+                if (setting.getValue().isEmpty()) {
+                  settings.removeAll(setting.getKey());
+                } else {
+                  settings.put(setting.getKey(), specify(setting.getValue(), name, machine));
+                }
+              });
+    }
+    return settings;
+  }
+
+  /** See {@link SystemdService#options}. */
+  static Map<String, String> options(Machine machine, String name) throws IOException {
+    ListMultimap<String, String> settings =
+        settings(
+            machine,
+            name,
+            files(machine, name).stream()
+                .filter(path -> !path.endsWith(RepairUnit.DROP_IN))
+                .toList());
+    Map<String, String> options = new TreeMap<>(environment(machine, settings));
+    options.keySet().removeIf(variable -> settings.get("ExecStart").toString().contains(variable));
+    settings.asMap().forEach((option, values) -> options.put(option, String.join(" ", values)));
+    options
+        .keySet()
+        .removeIf(
+            option -> option.matches("ExecStart|Environment(File)?|Description|Documentation"));
+    return options;
   }
 
   private static Optional<String> last(ListMultimap<String, String> settings, String name) {
