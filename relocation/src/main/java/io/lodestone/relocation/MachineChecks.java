@@ -1,10 +1,12 @@
 package io.lodestone.relocation;
 
-import io.lodestone.migrate.Machines;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.Machines;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.run.EtcdVersion;
 import io.lodestone.relocation.host.Host;
@@ -34,14 +36,19 @@ final class MachineChecks {
   }
 
   List<PreflightCheck> run() throws IOException, InterruptedException {
+    for (String name : Iterables.concat(layout.oldHosts(), layout.newHosts())) {
+      attempt("machines", name, Host::requireChangeable);
+    }
     try (EtcdConnection source = EtcdConnection.open(layout.source())) {
       List<Member> members = source.memberList();
       oldMachines(members);
-      List<String> versions =
-          source.endpoints().stream().map(one -> source.status(one).getVersion()).toList();
+      List<StatusResponse> statuses = source.endpoints().stream().map(source::status).toList();
+      List<String> versions = statuses.stream().map(StatusResponse::getVersion).toList();
+      long databaseBytes = statuses.stream().mapToLong(StatusResponse::getDbSize).max().orElse(0);
       for (Layout.Target target : layout.targets()) {
         try {
           newMachine(target, members, versions);
+          hosts.run(target.host(), host -> host.requireRoomForMember(target.name(), databaseBytes));
         } catch (LodestoneException e) {
           checks.add(PreflightCheck.problem("new member", e));
         }
@@ -88,7 +95,7 @@ final class MachineChecks {
         checks.add(
             PreflightCheck.warning(
                 Machines.LEFT_OUT,
- member.name()
+                member.name()
                     + " differs from "
                     + old.model().name()
                     + " in "
@@ -168,7 +175,8 @@ final class MachineChecks {
         .forEach(
             (from, to) -> checks.add(PreflightCheck.fine("settings", from + " becomes " + to)));
     for (String flag : result.dropped()) {
-      checks.add(Omissions.warning(flag, "the new etcd refuses it, so check that you can do without it"));
+      checks.add(
+          Omissions.warning(flag, "the new etcd refuses it, so check that you can do without it"));
     }
   }
 
@@ -204,7 +212,10 @@ final class MachineChecks {
     checks.add(
         PreflightCheck.fine(
             "kubeadm", "kubeadm-config gets the external etcd, which kubeadm does not upgrade"));
-    checks.add(PreflightCheck.fine("kubeadm", "the new members get etcd's settings, but not its pod's resources, probes or other variables"));
+    checks.add(
+        PreflightCheck.fine(
+            "kubeadm",
+            "the new members get etcd's settings, but not its pod's resources, probes or other variables"));
   }
 
   private void backup() throws IOException, InterruptedException {
@@ -219,11 +230,19 @@ final class MachineChecks {
     String bundle = hosts.ask(old.agents().get(0), host -> host.exportAgent(layout.allEndpoints()));
     for (String name : layout.newHosts()) {
       attempt("backup", name, host -> host.requireRoomForAgent(bundle));
-      attempt("backup", name, host -> host.leftOutOfAgent(bundle).forEach((what, hint) -> checks.add(Omissions.warning(what, hint))));
+      attempt(
+          "backup",
+          name,
+          host ->
+              host.leftOutOfAgent(bundle)
+                  .forEach((what, hint) -> checks.add(Omissions.warning(what, hint))));
     }
     checks.add(
         PreflightCheck.fine(
-            "backup", "agents start on the new machines, and continue the same history; they get the settings and variables of " + old.agents().get(0) + ", in a standard unit"));
+            "backup",
+            "agents start on the new machines, and continue the same history; they get the settings and variables of "
+                + old.agents().get(0)
+                + ", in a standard unit"));
   }
 
   private void attempt(String subject, String host, Hosts.Action check)

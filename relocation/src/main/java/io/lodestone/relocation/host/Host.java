@@ -17,6 +17,9 @@ public interface Host extends Closeable {
 
   List<TcpConnection> connections() throws IOException, InterruptedException;
 
+  /** Fails unless this process may change the machine's settings, and their disk has room. */
+  void requireChangeable() throws IOException, InterruptedException;
+
   // An old machine.
 
   OldMember.Facts oldMember() throws IOException, InterruptedException;
@@ -53,6 +56,10 @@ public interface Host extends Closeable {
 
   /** Fails unless a member of this name can be set up without harm to what the machine has. */
   void requireVacant(String name) throws IOException, InterruptedException;
+
+  /** Fails unless the disk has room for a member of this name with such a database. */
+  void requireRoomForMember(String name, long databaseBytes)
+      throws IOException, InterruptedException;
 
   SettingsUpgrade.Result upgrade(Map<String, String> settings)
       throws IOException, InterruptedException;

@@ -27,9 +27,13 @@ final class MachineFiles {
     FileOwners.createOpenDirectories(DurableFiles.parent(file));
     Path draft = file.resolveSibling("." + file.getFileName() + ".lodestone");
     Files.deleteIfExists(draft);
-    Files.write(PrivateFiles.createFile(draft), content, StandardOpenOption.SYNC);
-    Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions));
-    move(draft, file);
+    try {
+      Files.write(PrivateFiles.createFile(draft), content, StandardOpenOption.SYNC);
+      Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions));
+      move(draft, file);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
   }
 
   static void move(Path from, Path to) throws IOException {

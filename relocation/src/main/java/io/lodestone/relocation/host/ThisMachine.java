@@ -1,23 +1,34 @@
 package io.lodestone.relocation.host;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.backup.setup.AgentMove;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.SystemdService;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Carries out a migration's calls on the machine of this process. Confined to one thread. */
 public final class ThisMachine implements Host {
   private static final String LOCK = "/run/lodestone-migration.lock";
+  private static final long SETTINGS_BYTES = 1 << 20;
+
+  /** etcd allocates two files of its log at the start. */
+  private static final long WAL_BYTES = 128_000_000;
 
   private final Machine machine;
   private final OldMember old;
@@ -50,6 +61,44 @@ public final class ThisMachine implements Host {
   @Override
   public List<TcpConnection> connections() throws IOException, InterruptedException {
     return TcpConnection.list(machine);
+  }
+
+  @Override
+  public void requireChangeable() {
+    if (!Files.isWritable(machine.resolve("/etc"))) {
+      throw new LodestoneException(
+              System.getProperty("user.name") + " cannot change /etc on " + machine.hostName(),
+              "log in as root, or run Lodestone there with 'sudo -n lodestone'")
+          .remediedBy(RecoveryRemedy.NAME_REMOTE_COMMAND);
+    }
+    // Root may also use the reserved blocks.
+    requireRoom("/etc", SETTINGS_BYTES, File::getFreeSpace);
+  }
+
+  /** A member that falls behind receives a second database before it deletes its own. */
+  @Override
+  public void requireRoomForMember(String name, long databaseBytes) {
+    requireRoom(NewMember.dataDirectory(name), 2 * databaseBytes + WAL_BYTES, File::getUsableSpace);
+  }
+
+  private void requireRoom(String folder, long neededBytes, ToLongFunction<File> freeBytes) {
+    Path existing = machine.resolve(folder);
+    while (!Files.exists(existing)) {
+      existing = DurableFiles.parent(existing);
+    }
+    long free = freeBytes.applyAsLong(existing.toFile());
+    if (free < neededBytes) {
+      throw new LodestoneException(
+          folder
+              + " on "
+              + machine.hostName()
+              + " needs "
+              + Quantities.bytes(neededBytes)
+              + ", but has "
+              + Quantities.bytes(free)
+              + " free",
+          "make room on that disk");
+    }
   }
 
   @Override
