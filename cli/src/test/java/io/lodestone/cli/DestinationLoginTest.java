@@ -2,16 +2,23 @@ package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OldToken;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of a migration between clusters whose users have different passwords. */
 @Tag("slow")
@@ -119,6 +126,32 @@ final class DestinationLoginTest {
     Cli.run(Cli.words("migrate v2 --to-prefix=/v2 --from=" + source.endpoints().get(0), login))
         .succeeded();
 
+    assertThat(copiedValue()).contains("three");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--from-snapshot-file, last.db", "--from-member-dir, old/m1"})
+  void refusesOldTokenAtOnceAfterColdMigration(String option, String path) throws Exception {
+    try (EtcdConnection old =
+        EtcdConnection.open(
+            ClientOptions.of(source.endpoints().get(0)).withUser("root", "secret"))) {
+      RaftIndexes.raiseAbove(old, 1_000, Duration.ofMinutes(2));
+    }
+    OldToken token = OldToken.from(source.endpoints().get(0), "root", "secret");
+    source.etcdctl("--user=root:secret", "put", "last", "write");
+    source.etcdctl("--user=root:secret", "snapshot", "save", folder.resolve("last.db").toString());
+    source.member(0).close();
+
+    Cli.run(
+            Cli.words(
+                "migrate cold --to-user=root",
+                passwordFile,
+                option + "=" + folder.resolve(path),
+                "--endpoints=" + destination.endpoints().get(0),
+                "--dir=" + folder.resolve("cold")))
+        .succeeded();
+
+    token.assertRefusedAt(destination.endpoints().get(0));
     assertThat(copiedValue()).contains("three");
   }
 

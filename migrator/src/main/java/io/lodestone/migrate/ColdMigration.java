@@ -1,16 +1,20 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Interrupts;
 import io.lodestone.etcdfile.db.EtcdDatabase;
+import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.MigrationDirectory.Lock;
 import io.lodestone.migrate.follow.HistorySynthesisProgress;
+import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.follow.SnapshotFileBuffer;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
@@ -25,10 +29,12 @@ import io.lodestone.migrate.run.WaitNotice;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.digest.HashKv;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +62,11 @@ public final class ColdMigration {
   @FunctionalInterface
   public interface Source {
     RevisionStream open() throws IOException, InterruptedException;
+
+    /** The stopped cluster's Raft index, if known. Asked only if it had authentication on. */
+    default OptionalLong lastRaftIndex() throws IOException {
+      return OptionalLong.empty();
+    }
   }
 
   /** Result of a migration. */
@@ -97,6 +108,7 @@ public final class ColdMigration {
         if (!Files.exists(directory.coldSource())) {
           write(source);
         }
+        raiseRaftIndex(destination, source, tracker);
         Moved moved = move(destination, tracker);
         tracker.enter(Phase.DONE);
         journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
@@ -148,6 +160,44 @@ public final class ColdMigration {
       }
       long unused = file.commit();
     }
+  }
+
+  /** Runs before the data are loaded, so that their leases do not run out meanwhile. */
+  private void raiseRaftIndex(
+      EtcdConnection destination, Source source, MigrationStateTracker tracker)
+      throws IOException, InterruptedException {
+    long revision;
+    try (EtcdDatabase database = EtcdDatabase.open(directory.coldSource())) {
+      if (!hasAuthentication(database)) {
+        return;
+      }
+      revision = database.revision();
+    }
+    tracker.waitFor("the destination's Raft index to pass the source's");
+    try {
+      OptionalLong index = source.lastRaftIndex();
+      if (index.isEmpty()) {
+        RaftIndexes.warnOfFailure("the source's Raft index is unknown");
+      } else {
+        // Each revision that is still to be loaded adds an entry.
+        RaftIndexes.raiseAbove(
+            destination, index.getAsLong() - (revision - destination.revision()), timeout);
+      }
+    } catch (IOException | LodestoneException e) {
+      // A resumed run has a copy of the data, and must not need the source.
+      Interrupts.throwIfInterrupted(e);
+      RaftIndexes.warnOfFailure(FailureText.reason(e));
+    }
+  }
+
+  private static boolean hasAuthentication(EtcdDatabase database) throws IOException {
+    ItemReader<SideState> states = database.nonKeyStateExceptLeases();
+    for (Optional<SideState> state = states.next(); state.isPresent(); state = states.next()) {
+      if (state.get() instanceof AuthState auth) {
+        return auth.enabled();
+      }
+    }
+    return false;
   }
 
   private Moved move(EtcdConnection destination, MigrationStateTracker tracker)

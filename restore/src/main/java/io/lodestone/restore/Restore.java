@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -223,6 +224,14 @@ public final class Restore {
     OpenedSource opened = open(Optional.empty());
     opened.recordRestore();
     return opened.withLeases(leaseRules);
+  }
+
+  /**
+   * Returns the highest Raft index that the source records, whatever the point. Empty unless the
+   * source is a member's directory or a local snapshot file.
+   */
+  public OptionalLong lastRaftIndex() throws IOException {
+    return source.lastRaftIndex();
   }
 
   /** Returns the source and the point as the caller named them: "last.db at revision 7". */

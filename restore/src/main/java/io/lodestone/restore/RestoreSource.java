@@ -13,6 +13,7 @@ import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /** Says where a {@link Restore} reads. Holds nothing open. Immutable. */
@@ -122,6 +123,10 @@ public abstract class RestoreSource {
     try (OpenedSource opened = open(point, new RestoreListener() {}, Optional.empty())) {
       return RecordedMembers.read(opened, Optional.empty());
     }
+  }
+
+  OptionalLong lastRaftIndex() throws IOException {
+    return OptionalLong.empty();
   }
 
   /** Does the work that each {@link #open} would repeat. */

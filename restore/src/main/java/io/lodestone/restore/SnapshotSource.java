@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.archive.SnapshotArchive;
@@ -7,6 +8,7 @@ import io.lodestone.restore.archive.UnpackedSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
@@ -50,6 +52,18 @@ final class SnapshotSource extends RestoreSource {
   PreparedRestore prepare(Restore restore) throws IOException {
     UnpackedSnapshot snapshot = archive.unpack();
     return new PreparedRestore(restore.withSource(of(snapshot)), snapshot::close);
+  }
+
+  @Override
+  OptionalLong lastRaftIndex() throws IOException {
+    if (!archive.isLocalFile()) {
+      return OptionalLong.empty();
+    }
+    try (UnpackedSnapshot snapshot = archive.unpack();
+        EtcdDatabase database = EtcdDatabase.open(snapshot.file())) {
+      long index = database.consistentIndex();
+      return index > 0 ? OptionalLong.of(index) : OptionalLong.empty();
+    }
   }
 
   private RestoreSource of(UnpackedSnapshot snapshot) {

@@ -3,10 +3,10 @@ package io.lodestone.restore;
 import io.lodestone.etcdfile.member.LogEnd;
 import io.lodestone.etcdfile.member.MemberDirectorySource;
 import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /** The data directory of a stopped etcd member, as the source of a restore. Immutable. */
@@ -53,7 +53,12 @@ public final class StoppedMember extends RestoreSource {
     return new DataAtRest(name(), this::source).open(point, listener, downloads);
   }
 
-  private RevisionSource source() {
+  @Override
+  OptionalLong lastRaftIndex() throws IOException {
+    return OptionalLong.of(source().lastRaftIndex());
+  }
+
+  private MemberDirectorySource source() {
     return walDirectory
         .map(log -> new MemberDirectorySource(directory, log, end))
         .orElseGet(() -> new MemberDirectorySource(directory, end))

@@ -1,5 +1,6 @@
 package io.lodestone.migrate.follow;
 
+import com.google.common.base.Stopwatch;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
@@ -13,6 +14,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.PreflightCheck;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,19 +50,32 @@ public final class RaftIndexes {
    */
   public static void catchUp(EtcdConnection behind, EtcdConnection ahead)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
     try {
-      long missing = issuesTokens(ahead) ? missing(behind, ahead) : 0;
-      while (missing > 0 && missing <= MOST_ENTRIES && System.nanoTime() - deadline < 0) {
-        missing -= HarmlessProposals.send(behind, missing);
-        if (missing == 0) {
-          missing = missing(behind, ahead);
-        }
+      if (issuesTokens(ahead)) {
+        raise(behind, () -> missing(behind, ahead), PATIENCE);
       }
-      warnIfBehind(missing);
     } catch (LodestoneException e) {
       warnOfFailure(e);
     }
+  }
+
+  /** Like {@link #catchUp}, for the index of a stopped cluster. Fails if a request does. */
+  public static void raiseAbove(EtcdConnection behind, long index, Duration timeout)
+      throws InterruptedException {
+    raise(behind, () -> index + MARGIN - of(behind), timeout);
+  }
+
+  private static void raise(EtcdConnection behind, LongSupplier gap, Duration timeout)
+      throws InterruptedException {
+    Stopwatch waited = Stopwatch.createStarted();
+    long missing = gap.getAsLong();
+    while (missing > 0 && missing <= MOST_ENTRIES && waited.elapsed().compareTo(timeout) < 0) {
+      missing -= HarmlessProposals.send(behind, missing);
+      if (missing == 0) {
+        missing = gap.getAsLong();
+      }
+    }
+    warnIfBehind(missing);
   }
 
   /** The index at which a cluster should start that takes over the clients of {@code ahead}. */
@@ -135,8 +150,13 @@ public final class RaftIndexes {
   }
 
   static void warnOfFailure(LodestoneException failure) {
+    warnOfFailure(String.valueOf(failure.getMessage()));
+  }
+
+  /** Tells the operator to restart the clients that have a token. */
+  public static void warnOfFailure(String reason) {
     LOG.atWarn()
-        .addKeyValue("reason", failure.getMessage())
+        .addKeyValue("reason", reason)
         .addKeyValue("hint", HINT)
         .log("cannot raise the Raft index; clients with a token may hang when they move");
   }

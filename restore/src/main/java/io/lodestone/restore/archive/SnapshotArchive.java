@@ -87,6 +87,11 @@ public final class SnapshotArchive {
     return location.name();
   }
 
+  /** Returns whether this is a regular file, which can be read again without a download. */
+  public boolean isLocalFile() {
+    return location.regularFile().isPresent();
+  }
+
   /**
    * Returns the snapshot as a plain file, which the caller closes. A local file that may be a
    * database is returned as it is, however damaged. Anything else is streamed into a private

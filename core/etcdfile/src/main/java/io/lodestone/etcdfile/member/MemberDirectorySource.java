@@ -105,6 +105,11 @@ public final class MemberDirectorySource implements RevisionSource {
     }
   }
 
+  /** Returns the Raft index of the log's last entry, whether or not that is committed. */
+  public long lastRaftIndex() throws IOException {
+    return readLog().lastIndex();
+  }
+
   /** A young cluster's log has every write, so it needs no database. */
   private RevisionStream openLogAlone(MemberLog log, Reason reason) throws IOException {
     LOG.atWarn()
