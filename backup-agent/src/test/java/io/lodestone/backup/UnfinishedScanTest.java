@@ -8,6 +8,9 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryCopySettings;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -154,6 +157,28 @@ final class UnfinishedScanTest {
     compareHashes(NOW);
     compareHashes(TOMORROW);
     assertThat(findings(TOMORROW)).isEmpty();
+  }
+
+  @Test
+  void copiesWarningButNotRunningScan() throws Exception {
+    leaveDeadScan(Clock.offset(NOW, Duration.ofHours(-1)));
+    assertThat(findingsOfCopy()).singleElement().asString().contains("has not finished");
+
+    backUp(SCAN);
+    leaveDeadScan(NOW);
+    assertThat(findingsOfCopy()).isEmpty();
+  }
+
+  private List<BackupVerdict.Finding> findingsOfCopy() throws Exception {
+    try (Repository copy =
+        Repository.openOrCreate(ObjectStores.open("file:" + folder.resolve("copy")))) {
+      repository.copyTo(
+          copy,
+          lineage,
+          new RepositoryCopySettings(
+              WriterIdentity.here("copy"), 1, WriterSettings.DEFAULT, bytes -> {}));
+      return copy.audit(lineage, LATER).run().findings();
+    }
   }
 
   /** Does what a one-shot backup of small members does. */

@@ -2,7 +2,6 @@ package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.copy.RepositoryCopyRun;
-import io.lodestone.repository.divergence.MemberFindings;
 import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.LineageOrigin;
@@ -43,7 +42,8 @@ final class LineageCopier {
     new SuccessionLog(storage.origins()).copyTo(new SuccessionLog(copy.origins()));
     storage.fileSets().copyTo(copy.fileSets());
     // Read first, so that the copy never counts as repaired by a base that it lacks.
-    MemberFindings members = new MemberChecks(storage.log(lineage)).read();
+    MemberChecks.State members =
+        new MemberChecks(storage.log(lineage)).readForCopy(settings.writer().clock().instant());
     new WriterSilence()
         .await(copy.log(lineage), lineage, settings.holder(), settings.writer().clock());
     RepositoryCopyReport report =
@@ -51,7 +51,7 @@ final class LineageCopier {
             storage.log(lineage), copy.log(lineage), copy.root(), lineage, settings, damage);
     // Only now is it certain that the lineage of this name in the copy is the same cluster's.
     new OwnerRecords(storage.origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
-    new MemberChecks(copy.log(lineage)).update(outdated -> members);
+    new MemberChecks(copy.log(lineage)).replaceWith(members);
     new LockRenewal(copy.log(lineage)).run();
     return report;
   }

@@ -11,6 +11,7 @@ import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -66,6 +67,25 @@ public final class MemberChecks {
       Notes.write(log.store(), log.names().check("members"), MemberFindings.NONE);
     }
     Notes.write(log.store(), log.names().check("scan"), new ScanNote(scan));
+  }
+
+  /**
+   * Leaves out a scan that can still finish, since the copy would not learn of its result in time.
+   */
+  State readForCopy(Instant now) throws IOException {
+    State state = readState();
+    return new State(state.findings(), state.pendingScan().filter(scan -> scan.isOverdue(now)));
+  }
+
+  /** Writes only what differs. */
+  void replaceWith(State state) throws IOException {
+    State before = readState();
+    if (!before.findings().equals(state.findings())) {
+      Notes.write(log.store(), log.names().check("members"), state.findings());
+    }
+    if (!before.pendingScan().equals(state.pendingScan())) {
+      setPendingScan(state.pendingScan());
+    }
   }
 
   /** Accepts the repaired divergences, and a scan without a result. */
