@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  *
  * <p>Arguments: the folder to work in (default {@code bench/target/work}), a divisor that makes
  * everything smaller (default 1), and which of {@code capture}, {@code restore}, {@code get} and
- * {@code tail} to measure (default all). Exit code 0 when every goal for the full size was met.
+ * {@code tail} to measure (default all). With {@code cluster} among them, the source has three
+ * members. Exit code 0 when every goal for the full size was met.
  */
 public final class Bench {
   private static final int ROUNDS = 3;
@@ -69,6 +70,7 @@ public final class Bench {
     List<PeerComparison> comparisons = new ArrayList<>();
     EtcdCluster.Plan plan =
         EtcdCluster.of(release, folder.resolve("source"))
+            .members(wanted.contains("cluster") ? 3 : 1)
             .flags("--quota-backend-bytes=17179869184");
     try (EtcdCluster source = plan.start()) {
       new Load(source.channel(0)).fill(keys, 1024, 128);
