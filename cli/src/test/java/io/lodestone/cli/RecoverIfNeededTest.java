@@ -61,6 +61,9 @@ final class RecoverIfNeededTest {
         "[Service]\nStandardOutput=append:"
             + LOG
             + "\nEnvironment=JAVA_OPTS=-XX:TieredStopAtLevel=1\n");
+    machine.unit(
+        "agent",
+        "ExecStart=/usr/local/bin/lodestone backup agent --config /etc/lodestone/agent.yaml\n");
     machine.program("tell", "cat >>/var/lib/told");
     machine.program(
         "etcdctl", "exec " + EtcdRelease.of("3.5").etcdctl() + " --command-timeout=30s \"$@\"");
@@ -197,6 +200,28 @@ final class RecoverIfNeededTest {
     assertThat(startAfter(":")).contains("passed the");
     assertThat(keys()).isEmpty();
     assertThat(machine.run("cat /var/lib/told")).doesNotContain("repair");
+  }
+
+  @Test
+  void agentDeliversReportThatRepairCouldNot() throws Exception {
+    boot(3, "");
+    machine.run("systemctl start etcd1 etcd2 etcd3 && etcdctl put key 1");
+    machine.run(
+        INIT
+            + "/var/lib/backup --installation etcd1 --auto-repair --notify-command /usr/local/bin/tell");
+    assertThat(startAfter("cd /var/lib; mv backup away; rm -f told; mkdir told; " + CORRUPT))
+        .contains("has rejoined", "cannot record the repair");
+    String unsent = "ls /var/lib/lodestone-recover/unsent-*";
+    assertThat(machine.run(unsent)).contains(".command", ".repository");
+
+    machine.run("cd /var/lib; mv -T away backup && rmdir told && systemctl start agent");
+
+    await()
+        .atMost(SystemdMachine.TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> machine.run(unsent).isBlank());
+    assertThat(machine.run("cat /var/lib/told")).containsOnlyOnce("has rejoined");
+    assertThat(machine.run("lodestone status")).contains("has rejoined");
   }
 
   @Test

@@ -192,7 +192,9 @@ final class ClusterWorker {
     }
     try (notifier;
         tasks;
-        inspections) {
+        inspections;
+        RepairDelivery repairs = new RepairDelivery(plan, door, clock)) {
+      repairs.start();
       while (!isStopped()) {
         supervisor.run(RetrySupervisor.Restarts.ALL, this::takePart, this::reportRestart);
       }

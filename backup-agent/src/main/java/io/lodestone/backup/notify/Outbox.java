@@ -49,11 +49,15 @@ final class Outbox implements AutoCloseable {
     thread.execute(() -> deliver(notification));
   }
 
-  /** Delivers on the caller's thread, and gives up after so many attempts. */
-  void sendNow(Notification notification, int attempts) throws InterruptedException {
-    for (int attempt = 1; !trySend(notification) && attempt < attempts; attempt++) {
+  /** Delivers on the caller's thread, and returns false after so many failed attempts. */
+  boolean sendNow(Notification notification, int attempts) throws InterruptedException {
+    for (int attempt = 1; !trySend(notification); attempt++) {
+      if (attempt == attempts) {
+        return false;
+      }
       TimeUnit.MILLISECONDS.sleep(firstPause.toMillis());
     }
+    return true;
   }
 
   private void deliver(Notification notification) {

@@ -2,7 +2,6 @@ package io.lodestone.backup.notify;
 
 import com.google.common.collect.Iterables;
 import io.lodestone.backup.config.NotifySettings;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,17 +42,6 @@ public final class Receivers {
       }
     }
     return failures;
-  }
-
-  /**
-   * Sends a message for a process that is about to exit, with three attempts. Failures are logged.
-   */
-  public void sendNow(Notification notification) throws InterruptedException {
-    for (Receiver receiver : ofMessages()) {
-      try (Outbox outbox = new Outbox(receiver, notification.cluster(), Duration.ofSeconds(1))) {
-        outbox.sendNow(notification, 3);
-      }
-    }
   }
 
   List<Receiver> ofMessages() {

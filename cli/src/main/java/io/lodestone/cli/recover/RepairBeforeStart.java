@@ -1,13 +1,12 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.NamedCluster;
-import io.lodestone.backup.notify.Notification;
-import io.lodestone.backup.notify.Receivers;
+import io.lodestone.backup.notify.RepairReports;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Program;
-import io.lodestone.repository.format.ThisHost;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.MemberLogin;
@@ -17,6 +16,7 @@ import io.lodestone.restore.recover.Rejoin;
 import io.lodestone.restore.recover.StartupRepair;
 import io.lodestone.restore.repair.RepairNote;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,7 +31,7 @@ record RepairBeforeStart(
 
   Report run() throws IOException, InterruptedException {
     StartupRepair repair =
-        machines.installation().equals(Optional.of(Installation.Kind.CONTAINER.toString()))
+        isContainer()
             ? StartupRepair.ofContainer(
                 Machine.local(), Program.of(command).settingsLocation().environment())
             : StartupRepair.ofUnit(Machine.local(), machines.installation());
@@ -64,23 +64,42 @@ record RepairBeforeStart(
 
   @Override
   public void repaired(RepairNote note) {
-    Program.of(command).usedSettings().ifPresent(cluster -> send(cluster, note));
+    report(
+        reports -> {
+          List<String> failed = reports.send(note);
+          if (!isContainer()) {
+            reports.keep(note, failed);
+          }
+        });
   }
 
-  private void send(NamedCluster cluster, RepairNote note) {
+  @Override
+  public void repairNotRecorded(RepairNote note) {
+    if (!isContainer()) {
+      report(reports -> reports.keepForRepository(note));
+    }
+  }
+
+  /** A container has no agent that could deliver a report later. */
+  private boolean isContainer() {
+    return machines.installation().equals(Optional.of(Installation.Kind.CONTAINER.toString()));
+  }
+
+  private interface Reporting {
+    void to(RepairReports reports) throws IOException, InterruptedException;
+  }
+
+  /** The data are repaired, so a failure must not keep etcd from starting. */
+  private void report(Reporting reporting) {
+    Optional<NamedCluster> cluster = Program.of(command).usedSettings();
     try {
-      new Receivers(cluster.notifications())
-          .sendNow(
-              new Notification(
-                  Notification.Event.NOTICE,
-                  "repair",
-                  cluster.name(),
-                  ThisHost.name(),
-                  note.at(),
-                  note.text(),
-                  Optional.empty()));
-    } catch (LodestoneException e) {
-      warning("cannot send the notification: " + e.getMessage());
+      if (cluster.isPresent()) {
+        reporting.to(
+            new RepairReports(
+                Machine.local(), cluster.get().name(), cluster.get().notifications()));
+      }
+    } catch (IOException | LodestoneException e) {
+      warning("cannot report the repair: " + FailureText.of(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

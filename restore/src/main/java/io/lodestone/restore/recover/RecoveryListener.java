@@ -52,6 +52,9 @@ public interface RecoveryListener extends RestoreListener {
    */
   default void repaired(RepairNote note) {}
 
+  /** Reports that the note of such a repair could not be stored in the repository. */
+  default void repairNotRecorded(RepairNote note) {}
+
   /** Reports that the backup agent was installed again on this host, and started. */
   default void agentStarted(String host) {}
 

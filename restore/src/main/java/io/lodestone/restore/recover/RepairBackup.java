@@ -107,7 +107,10 @@ final class RepairBackup implements AutoCloseable {
   void record(RepairNote note) {
     OptionalWrites.tryWrite(
         "the repair",
-        listener::warning,
+        warning -> {
+          listener.warning(warning);
+          listener.repairNotRecorded(note);
+        },
         () ->
             source()
                 .repository()

@@ -90,6 +90,11 @@ public final class StartupRepair {
     return of(new StartingEtcd(machine, finder, finder.inContainer(variables)));
   }
 
+  /** Returns the directory in which a machine keeps the journals of its repairs. */
+  public static Path stateDirectory(Machine machine) {
+    return machine.resolve(StateDirectory.PATH);
+  }
+
   private static StartupRepair of(StartingEtcd etcd) {
     return new StartupRepair(etcd.machine(), etcd, new SystemEnvironment(Optional.empty()));
   }

@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * Reports an automatic repair. It is kept with the lineage that was in use before it. Immutable.
+ * Reports an automatic repair. It is kept with the lineage that is in use when it is stored.
+ * Immutable.
  *
  * @param text what was found, what was done, and what was lost
  */
