@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.restore.machine.FileOwners;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
@@ -28,20 +29,22 @@ import java.util.function.Predicate;
  *
  * @param folder for the old and new data; usually inside the directory, which may be a mount point
  * @param isData selects the entries of the directory that belong to the member's data
+ * @param guarded whether the folder is inside a WAL directory, which etcd must never find without a
+ *     log or a {@link MemberDataCheck#WAL_GUARD}
  */
-record DataSwap(Path directory, Path folder, Predicate<String> isData) {
+record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean guarded) {
   static final String PREFIX = "lodestone-recover-";
 
   /** What etcd, k3s and RKE2 keep of a member. Other files of the directory stay. */
   private static final Set<String> ETCD_DATA = Set.of("member", "proxy", "tombstone");
 
   static DataSwap ofEtcd(Path directory, String aside) {
-    return new DataSwap(directory, directory.resolve(aside), ETCD_DATA::contains);
+    return new DataSwap(directory, directory.resolve(aside), ETCD_DATA::contains, false);
   }
 
   /** For a directory that has nothing but data. */
   static DataSwap ofAll(Path directory, String aside) {
-    return new DataSwap(directory, directory.resolve(aside), name -> true);
+    return new DataSwap(directory, directory.resolve(aside), name -> true, false);
   }
 
   /** Returns that of a member's data directory, then that of its log's if it has its own. */
@@ -63,10 +66,10 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData) {
   private static DataSwap ofLog(Machine machine, String wal, String aside) {
     Path directory = machine.resolve(wal);
     Path beside = directory.resolveSibling(directory.getFileName() + "." + aside);
-    DataSwap inside = ofAll(directory, aside);
-    return Files.exists(beside) || (Files.notExists(inside.folder()) && canMoveOutOf(machine, wal))
-        ? new DataSwap(directory, beside, inside.isData())
-        : inside;
+    Path inside = directory.resolve(aside);
+    boolean outside =
+        Files.exists(beside) || (Files.notExists(inside) && canMoveOutOf(machine, wal));
+    return new DataSwap(directory, outside ? beside : inside, name -> true, !outside);
   }
 
   private static boolean canMoveOutOf(Machine machine, String path) {
@@ -137,6 +140,7 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData) {
     FileOwners.createDataDirectory(directory, user);
     DurableFiles.deleteTree(staged());
     PrivateFiles.createDirectories(folder());
+    updateGuard();
   }
 
   void finishStaging() throws IOException {
@@ -152,6 +156,31 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData) {
       if (Files.isDirectory(emptied) && InPlaceDirectory.content(emptied).isEmpty()) {
         DurableFiles.deleteTree(emptied);
       }
+    }
+    updateGuard();
+  }
+
+  /** Leaves a guard exactly if the directory has the folder of a swap, and no log. */
+  private void updateGuard() throws IOException {
+    if (!guarded || !Files.isDirectory(directory)) {
+      return;
+    }
+    List<String> names =
+        InPlaceDirectory.content(directory).stream()
+            .map(entry -> entry.getFileName().toString())
+            .filter(name -> !name.equals(MemberDataCheck.WAL_GUARD))
+            .toList();
+    if (names.stream().anyMatch(name -> name.startsWith(PREFIX))
+        && names.stream().noneMatch(name -> name.endsWith(".wal"))) {
+      placeGuard();
+    } else {
+      Files.deleteIfExists(directory.resolve(MemberDataCheck.WAL_GUARD));
+    }
+  }
+
+  private void placeGuard() throws IOException {
+    if (guarded) {
+      DurableFiles.replace(directory.resolve(MemberDataCheck.WAL_GUARD), "");
     }
   }
 
@@ -180,6 +209,7 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData) {
       return;
     }
     PrivateFiles.createDirectories(to);
+    placeGuard();
     for (Path entry : InPlaceDirectory.content(from)) {
       String name = entry.getFileName().toString();
       if (!isMemberData(name)) {
@@ -197,5 +227,6 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData) {
     for (Path changed : List.of(to, folder(), from)) {
       DurableFiles.syncDirectory(changed);
     }
+    updateGuard();
   }
 }

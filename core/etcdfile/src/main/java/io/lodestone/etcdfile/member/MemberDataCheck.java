@@ -39,6 +39,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class MemberDataCheck {
+  /**
+   * An empty file that is no part of the log. etcd clears a WAL directory that has no {@code
+   * *.wal}; with only this one, it fails instead.
+   */
+  public static final String WAL_GUARD = "lodestone-recover-guard.wal";
+
   private static final Pattern NEWER_VERSION =
       Pattern.compile("(3\\.([89]|[1-9][0-9])|[4-9]\\.[0-9]+)\\.[0-9]+");
   private static final Pattern READS_SNAP_FILES = Pattern.compile("3\\.[45]\\..*");
@@ -94,7 +100,10 @@ public final class MemberDataCheck {
       throw new LodestoneException(
           "a restore into " + member + " has not finished", "run that restore again");
     }
-    List<String> logFiles = namesIn(wal).stream().filter(name -> name.endsWith(".wal")).toList();
+    List<String> logFiles =
+        namesIn(wal).stream()
+            .filter(name -> name.endsWith(".wal") && !name.equals(WAL_GUARD))
+            .toList();
     try {
       return logFiles.isEmpty() ? checkWithoutLog() : checkWithLog(logFiles);
     } catch (CorruptDataException | TruncatedDataException e) {

@@ -125,7 +125,7 @@ public final class Salvage implements AutoCloseable {
         run -> ownDatabases.put(run, List.copyOf(databases.subList(firstOwn, databases.size()))));
     hasMembers = true;
     Instant written = Instant.EPOCH;
-    for (Path file : Iterables.concat(files, filesIn(wal, ".*\\.wal"))) {
+    for (Path file : Iterables.concat(files, filesIn(wal, "[0-9a-f-]+\\.wal"))) {
       written = Comparators.max(written, Files.getLastModifiedTime(file).toInstant());
     }
     return written;
