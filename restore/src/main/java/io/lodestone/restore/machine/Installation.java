@@ -74,6 +74,11 @@ public record Installation(
     return kind != Kind.EXTERNAL;
   }
 
+  /** The member's client URL, or all that a control plane without a member uses. */
+  public List<String> clientUrls() {
+    return member instanceof ExternalEtcd etcd ? etcd.endpoints() : List.of(access.endpoint());
+  }
+
   /** The member if there is one, then its dependents. */
   public List<Service> services() {
     return hasMember()

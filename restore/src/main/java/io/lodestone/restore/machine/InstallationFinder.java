@@ -56,10 +56,9 @@ public final class InstallationFinder {
       return member.get();
     }
     List<Service> services = controlPlane();
-    List<String> endpoints =
-        ApiServer.among(machine, services)
-            .map(server -> new EtcdSettings(server.flags()).list("etcd-servers"))
-            .orElse(List.of());
+    EtcdSettings flags =
+        new EtcdSettings(ApiServer.among(machine, services).map(ApiServer::flags).orElse(Map.of()));
+    List<String> endpoints = flags.list("etcd-servers");
     if (!EtcdTopology.areExternal(endpoints)
         || machine.find(StaticPod.manifestOf(ETCD)).isPresent()) {
       throw none(named);
@@ -72,7 +71,11 @@ public final class InstallationFinder {
         Optional.empty(),
         Optional.empty(),
         new ClientAccess(
-            endpoints.get(0), Optional.empty(), Optional.empty(), Optional.empty(), false),
+            endpoints.get(0),
+            flags.get("etcd-cafile"),
+            flags.get("etcd-certfile"),
+            flags.get("etcd-keyfile"),
+            false),
         new ExternalEtcd(endpoints),
         services);
   }

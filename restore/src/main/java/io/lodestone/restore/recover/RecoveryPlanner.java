@@ -216,6 +216,9 @@ final class RecoveryPlanner {
         unstarted.filter(plan -> wholeCluster && canStandFor(plan, fresh));
     RecoveryOverview overview =
         overview(kept.orElse(fresh), kept.isPresent() ? Origin.CONTINUED : Origin.NEW, surveys);
+    if (surveyor.undoes().isEmpty()) {
+      ControlPlaneCheck.run(overview.plan(), surveys, listener);
+    }
     Guard guard = request.replacesRunning() ? Guard.NONE : guard(check, old, overview);
     if (point.lostRevisions() == 0
         && surveyor.undoes().isEmpty()

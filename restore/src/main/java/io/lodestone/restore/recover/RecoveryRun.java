@@ -85,8 +85,7 @@ final class RecoveryRun {
     for (RecoveryHosts.Host host : hosts.all()) {
       addMember(members, host, host.steps().finish());
     }
-    if (overview.hosts().stream().allMatch(RecoveryOverview.Host::restoresAgent)
-        && isOriginalStillBackedUp(overview.plan(), source)) {
+    if (hasOnlyRestoredAgents(overview) && isOriginalStillBackedUp(overview.plan(), source)) {
       listener.warning(
           "the original cluster is still being backed up, so this is a copy, and its agent is not started");
     } else if (startAgents(overview) > 0) {
@@ -208,6 +207,20 @@ final class RecoveryRun {
         .inParallel(started, host -> host.steps().startDependents(timeout))
         .values()
         .forEach(warnings -> warnings.forEach(listener::warning));
+  }
+
+  /** Some machines never had an agent, such as control planes with external etcd. */
+  private boolean hasOnlyRestoredAgents(RecoveryOverview overview) throws IOException {
+    List<RecoveryHosts.Host> others = having(overview, host -> !host.restoresAgent());
+    if (others.size() == hosts.all().size()) {
+      return false;
+    }
+    for (RecoveryHosts.Host host : others) {
+      if (host.steps().runsAgent()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The probes cannot see a cluster in another network, but its backup shows that it runs. */

@@ -13,10 +13,12 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.archive.SnapshotImport;
 import io.lodestone.restore.drill.Rehearsal;
 import io.lodestone.restore.drill.RehearsalCheck;
+import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.CertificateAuthority;
 import java.io.IOException;
@@ -58,6 +60,14 @@ final class ExternalEtcdTest {
   private ScriptedMachine etcd;
   private ScriptedMachine plane;
   private Process readiness;
+  private final List<String> warnings = new ArrayList<>();
+  private final RecoveryListener collecting =
+      new RecoveryListener() {
+        @Override
+        public void warning(String text) {
+          warnings.add(text);
+        }
+      };
 
   @BeforeEach
   void backUpAndMove() throws Exception {
@@ -81,15 +91,19 @@ final class ExternalEtcdTest {
     etcd.systemctl("start");
     awaitValue("");
     etcd.etcdctl("put", "key", "early");
-    String snapshot = folder.resolve("snapshot.db").toString();
-    etcd.etcdctl("snapshot", "save", snapshot);
-    try (Repository repository = openBackup()) {
-      SnapshotImport.of(List.of(snapshot)).into(repository);
-    }
+    backUp("snapshot.db");
     etcd.etcdctl("put", "key", "late");
     keep("cp1", -1, Map.of(STACKED, OLD_POD, API_SERVER, apiServer("https://127.0.0.1:2379")));
     plane.write(API_SERVER, apiServer(etcd.client));
     plane.write(OLD_DATA, "retired");
+  }
+
+  private void backUp(String name) throws Exception {
+    String snapshot = folder.resolve(name).toString();
+    etcd.etcdctl("snapshot", "save", snapshot);
+    try (Repository repository = openBackup()) {
+      SnapshotImport.of(List.of(snapshot)).into(repository);
+    }
   }
 
   @AfterEach
@@ -138,6 +152,39 @@ final class ExternalEtcdTest {
     }
 
     assertServes("early");
+  }
+
+  @Test
+  void refusesControlPlaneOfAnotherCluster() throws Exception {
+    try (EtcdCluster other =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("other")).start()) {
+      plane.write(API_SERVER, apiServer("http://" + other.member(0).endpoint()));
+      assertThatThrownBy(this::planRollback).hasMessageContaining("which is another cluster");
+    }
+    planRollback();
+    assertThat(warnings).anyMatch(text -> text.contains("no member's client URL"));
+
+    warnings.clear();
+    plane.write(API_SERVER, apiServer(etcd.client.replace("127.0.0.1", "localhost")));
+    planRollback();
+    assertThat(warnings).noneMatch(text -> text.contains("no member's client URL"));
+  }
+
+  private void planRollback() throws Exception {
+    try (Recovery recovery = on("etcd1", "cp1").replacingRunningCluster().reportingTo(collecting)) {
+      assertThat(recovery.plan().hosts()).hasSize(2);
+    }
+  }
+
+  @Test
+  void startsNoAgentOnCopyWhoseControlPlaneNeverHadOne() throws Exception {
+    keep("etcd1", -1, Map.of(AgentFiles.SETTINGS, "clusters: {}"));
+    try (Recovery recovery = on("etcd1", "cp1").replacingRunningCluster().reportingTo(collecting)) {
+      assertThat(recovery.plan().hosts().get(0).restoresAgent()).isTrue();
+      backUp("later.db");
+      recovery.run();
+    }
+    assertThat(warnings).anyMatch(text -> text.contains("this is a copy"));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.StaticPod;
 import io.lodestone.restore.machine.SystemdService;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +102,26 @@ final class StoredJournalTest {
       assertThat(undo.undoneAside()).isPresent().isNotEqualTo(Optional.of(undo.aside()));
       assertThat(undo.proof().flatMap(HashProof::revision)).isPresent();
       assertThat(state.rejoinJournal().orElseThrow().hashKv()).isPresent();
+    }
+  }
+
+  @Test
+  void readsAndWritesJournalOfExternalControlPlane() throws Exception {
+    try (StateDirectory state =
+        StateDirectory.open(new Machine(root, "cp1", Optional.empty()), Scheduler.system())) {
+      Path stored = Path.of("src/test/resources/stored/recovery-journal-2-external.json");
+      Path file = Files.copy(stored, state.path().resolve("journal.json"));
+
+      Journal journal = state.journal().orElseThrow();
+      state.write(journal);
+
+      assertThat(journal.installation().hasMember()).isFalse();
+      assertThat(journal.installation().member().describe())
+          .startsWith("etcd at http://127.0.0.1:");
+      assertThat(journal.installation().services()).singleElement().isInstanceOf(StaticPod.class);
+      assertThat(journal.member()).isEmpty();
+      assertThat(journal.proof()).isEmpty();
+      assertThat(file).hasSameTextualContentAs(stored);
     }
   }
 
