@@ -1,12 +1,14 @@
 package io.lodestone.restore.machine;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,12 +17,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Gives a control plane of kubeadm its role back if its Node was deleted. A kubelet registers
- * without the role, since it may not give one to itself. The Node gets only the labels and taints
- * that all other control planes have, so a taint that administrators have removed stays away.
- * Confined to one thread.
+ * without the role, since it may not give one to itself. Of kubeadm's labels and taints, the Node
+ * gets those that all other control planes have, so a taint that administrators have removed stays
+ * away. Its own come from the backup. Confined to one thread.
  */
 public final class ControlPlaneRole {
   private static final String ROLES = "node-role.kubernetes.io/";
@@ -32,14 +35,16 @@ public final class ControlPlaneRole {
 
   private final Machine machine;
   private final Kubectl kubectl;
+  private final DeletedNodes deleted;
   private final Consumer<String> warnings;
   private boolean restartedKubelet;
 
   /**
    * @param warnings receives what was changed, and what is left for a person to do
    */
-  public ControlPlaneRole(Machine machine, Consumer<String> warnings) {
+  public ControlPlaneRole(Machine machine, DeletedNodes deleted, Consumer<String> warnings) {
     this.machine = machine;
+    this.deleted = deleted;
     this.kubectl = new Kubectl(machine);
     this.warnings = warnings;
   }
@@ -127,6 +132,37 @@ public final class ControlPlaneRole {
               + " had lost its role; it is a control plane again. No other one shows whether it"
               + " had the taint: to keep workloads off it, run "
               + taintCommand(name));
+    }
+    restoreOwnMarks(name, node);
+  }
+
+  /** A label or taint that the new Node has already keeps its value. */
+  private void restoreOwnMarks(String name, NodeMarks node) throws InterruptedException {
+    Predicate<String> own =
+        RenamedNode.INHERITED.asMatchPredicate().and(key -> !SET_BY_KUBEADM.contains(key));
+    try {
+      NodeMarks old = new NodeMarks(deleted.find(name).orElse(MissingNode.getInstance()));
+      List<String> taints = old.taints(own.and(key -> node.taints(key::equals).isEmpty()));
+      List<String> labels = old.labels(own.and(key -> node.labels(key::equals).isEmpty()));
+      kubectl.set("taint", name, taints);
+      kubectl.set("label", name, labels);
+      if (!taints.isEmpty() || !labels.isEmpty()) {
+        warnings.accept(
+            "node "
+                + name
+                + " got the labels "
+                + labels
+                + " and taints "
+                + taints
+                + " from the backup");
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      warnings.accept(
+          "cannot restore your own labels and taints of node "
+              + name
+              + ": "
+              + FailureText.reason(e)
+              + ". Set them with kubectl");
     }
   }
 

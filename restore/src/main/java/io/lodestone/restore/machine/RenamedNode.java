@@ -16,7 +16,7 @@ public record RenamedNode(Machine machine, String oldName, String newName) {
   private static final Duration REGISTRATION = Duration.ofMinutes(2);
 
   /** Kubernetes' other labels and taints describe the old machine or its state. */
-  private static final Pattern INHERITED =
+  static final Pattern INHERITED =
       Pattern.compile(
           "node-role\\.kubernetes\\.io/.*|node\\.kubernetes\\.io/exclude-from-external-load-balancers|(?!.*(kubernetes\\.io/|k8s\\.io/|topology)).*");
 

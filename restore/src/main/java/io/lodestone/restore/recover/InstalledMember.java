@@ -8,6 +8,8 @@ import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.RevisionBump;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.DeletedNodes;
+import io.lodestone.restore.machine.EnabledUnits;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
@@ -178,9 +180,21 @@ final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public List<String> startDependents(List<Path> changedFiles, Duration timeout)
+  public List<String> startDependents(
+      List<Path> changedFiles, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException {
-    return setup().startDependents(machine, changedFiles, timeout);
+    return setup().startDependents(machine, changedFiles, deleted, timeout);
+  }
+
+  @Override
+  public List<String> enableUnits(Path folder) throws IOException, InterruptedException {
+    return new EnabledUnits(machine, installation(), folder).enable();
+  }
+
+  @Override
+  public void disableUnits(Installation installation, Path folder)
+      throws IOException, InterruptedException {
+    new EnabledUnits(machine, installation, folder).undo();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -336,11 +338,17 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public List<String> startDependents(Duration timeout) throws IOException, InterruptedException {
+    if (reached(Stage.DONE)) {
+      return List.of();
+    }
     List<Path> changedFiles =
         Stream.concat(Stream.of(journal().aside()), journal().undoneAside().stream())
             .map(state::replacedFiles)
             .toList();
-    return reached(Stage.DONE) ? List.of() : member.startDependents(changedFiles, timeout);
+    List<String> warnings =
+        new ArrayList<>(member.enableUnits(state.enabledUnits(journal().aside())));
+    warnings.addAll(member.startDependents(changedFiles, DeletedNodes.NONE, timeout));
+    return warnings;
   }
 
   @Override
@@ -377,6 +385,7 @@ final class LocalHost implements RecoveryHost {
     if (reached(Stage.UNDONE)) {
       return;
     }
+    member.disableUnits(installation(), state.enabledUnits(journal().aside()));
     Path saved = state.replacedFiles(journal().aside());
     // A member that still has its old data and files may run again, and be needed for a quorum.
     if (swap().isHalfDone() || swap().progress() == Progress.INSTALLED || Files.exists(saved)) {

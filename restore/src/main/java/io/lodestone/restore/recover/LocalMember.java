@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,7 +74,14 @@ interface LocalMember extends AutoCloseable {
    * @param changedFiles the trees with the files that this run has replaced or brought back
    * @return warnings
    */
-  List<String> startDependents(List<Path> changedFiles, Duration timeout)
+  List<String> startDependents(List<Path> changedFiles, DeletedNodes deleted, Duration timeout)
+      throws IOException, InterruptedException;
+
+  /** Enables its units, records them in this folder, and returns warnings. */
+  List<String> enableUnits(Path folder) throws IOException, InterruptedException;
+
+  /** Takes {@link #enableUnits} back. */
+  void disableUnits(Installation installation, Path folder)
       throws IOException, InterruptedException;
 
   void startAgent() throws IOException, InterruptedException;

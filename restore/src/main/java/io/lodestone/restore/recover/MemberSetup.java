@@ -4,6 +4,7 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.ControlPlaneRole;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.EncryptionCheck;
 import io.lodestone.restore.machine.EtcdTopology;
 import io.lodestone.restore.machine.FileRestore;
@@ -215,7 +216,8 @@ record MemberSetup(
   }
 
   /** See {@link LocalMember#startDependents}. */
-  List<String> startDependents(Machine machine, List<Path> changedFiles, Duration timeout)
+  List<String> startDependents(
+      Machine machine, List<Path> changedFiles, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException {
     Predicate<String> changed =
         path -> changedFiles.stream().anyMatch(tree -> Files.exists(tree.resolve(path)));
@@ -236,7 +238,7 @@ record MemberSetup(
     List<String> remarks = new ArrayList<>();
     if ((installation.kind() == Installation.Kind.KUBEADM || !installation.hasMember())
         && !installation.dependents().isEmpty()) {
-      new ControlPlaneRole(machine, remarks::add).restore(timeout);
+      new ControlPlaneRole(machine, deleted, remarks::add).restore(timeout);
     }
     return remarks;
   }

@@ -8,6 +8,7 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.leases.HolderChanges;
@@ -294,8 +295,8 @@ public final class Recovery implements AutoCloseable {
 
   /**
    * Opens a rejoin of this machine's member, to run instead of the recovery. The source supplies
-   * only kept files and the addresses of members, and may be unreachable. The caller closes the
-   * result.
+   * only kept files, a deleted Node and the addresses of members, and may be unreachable. The
+   * caller closes the result.
    *
    * @param clientUrls running members, besides those that the machine and the source know
    */
@@ -304,18 +305,20 @@ public final class Recovery implements AutoCloseable {
     source.reportTo(listener);
     RecoveryHost.Setup setup = hostOptions().setup();
     List<MemberList.Entry> known = new ArrayList<>();
+    DeletedNodes deleted = DeletedNodes.NONE;
     try {
       Optional<RecoveryPlan.Point> newest = source.newestPoint();
       if (newest.isPresent()) {
         setup = hostOptions().setupOf(machine.hostName(), source, Instant.MAX);
         known.addAll(source.members(newest.get()).members());
+        deleted = source.deletedNodes(newest.get(), temporary);
       }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       listener.warning("continuing without the backup: " + e.getMessage());
     }
     return Rejoin.open(
         machine,
-        new Rejoin.Request(setup, clientUrls, known, quorumTimeout),
+        new Rejoin.Request(setup, clientUrls, known, deleted, quorumTimeout),
         listener,
         environment());
   }

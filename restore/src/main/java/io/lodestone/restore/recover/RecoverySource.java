@@ -11,9 +11,11 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.EtcdTopology;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -120,6 +122,11 @@ public abstract class RecoverySource implements AutoCloseable {
   /** The files that were kept of a machine at that time. */
   List<KeptFile> files(String host, Instant at) throws IOException {
     return List.of();
+  }
+
+  /** The Nodes that were deleted in the lineage of a point. Reads nothing yet. */
+  DeletedNodes deletedNodes(RecoveryPlan.Point point, Path spoolDirectory) {
+    return DeletedNodes.NONE;
   }
 
   /** The machines whose files are kept. */

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
@@ -77,6 +78,7 @@ public final class Rejoin implements AutoCloseable {
       RecoveryHost.Setup setup,
       List<String> clientUrls,
       List<MemberList.Entry> known,
+      DeletedNodes deletedNodes,
       Duration timeout) {}
 
   private record Prepared(Plan plan, RejoinJournal journal) {}
@@ -332,7 +334,11 @@ public final class Rejoin implements AutoCloseable {
       try (Membership cluster = member.membership(planned.clusterId(), others, request.timeout())) {
         journal =
             new RejoinRun(machine, state, member, planned, listener, time)
-                .run(cluster, () -> requireOthersVoting(planned, others), request.timeout());
+                .run(
+                    cluster,
+                    () -> requireOthersVoting(planned, others),
+                    request.deletedNodes(),
+                    request.timeout());
       }
     }
     if (restoresAgent) {

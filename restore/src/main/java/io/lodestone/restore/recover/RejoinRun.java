@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.Rejoin.Step;
 import io.lodestone.restore.recover.RejoinJournal.Stage;
@@ -44,7 +45,8 @@ final class RejoinRun {
   }
 
   /** Returns the finished journal. */
-  RejoinJournal run(Membership cluster, Precondition othersVote, Duration timeout)
+  RejoinJournal run(
+      Membership cluster, Precondition othersVote, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException {
     if (!journal.reached(Stage.ADDED)) {
       removeOldMember(cluster, othersVote);
@@ -61,9 +63,11 @@ final class RejoinRun {
     }
     journal = journal.withHashKv(cluster.admit(id, listener));
     listener.rejoinStep(Step.FINISH);
+    member.enableUnits(state.enabledUnits(journal.aside())).forEach(listener::warning);
     member
         .startDependents(
             List.of(state.replacedFiles(journal.aside())),
+            deleted,
             Comparators.min(timeout, RecoveryRun.START_TIMEOUT))
         .forEach(listener::warning);
     advance(Stage.DONE);

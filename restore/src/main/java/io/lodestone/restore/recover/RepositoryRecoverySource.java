@@ -29,6 +29,7 @@ import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -195,6 +196,12 @@ final class RepositoryRecoverySource extends RecoverySource {
   @Override
   Optional<RecoveryPlan.Point> newestPoint() throws IOException, InterruptedException {
     return Optional.of(offer(RecoveryTarget.NEWEST).point());
+  }
+
+  @Override
+  DeletedNodes deletedNodes(RecoveryPlan.Point point, Path spoolDirectory) {
+    return name ->
+        DeletedNodes.in(repository().contents(lineageOf(point), spoolDirectory)).find(name);
   }
 
   @Override

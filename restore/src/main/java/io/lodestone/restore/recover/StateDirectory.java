@@ -111,6 +111,11 @@ final class StateDirectory implements AutoCloseable {
     return path.resolve(aside).resolve("replaced");
   }
 
+  /** The folder that records which units the run of this name has enabled. */
+  Path enabledUnits(String aside) {
+    return path.resolve(aside).resolve("enabled");
+  }
+
   /** Records that a run replaces all files that differ, so that it also does when it is resumed. */
   void recordReplacingFiles(String aside) throws IOException {
     DurableFiles.replace(

@@ -2,6 +2,11 @@ package io.lodestone.restore.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.archive.SnapshotImport;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.CertificateAuthority;
@@ -98,6 +103,30 @@ final class ControlPlaneRoleTest {
   }
 
   @Test
+  void restoresOwnLabelsAndTaintsFromBackup() throws Exception {
+    register("cp2", LABELS, TAINT);
+    register(
+        "cp1",
+        "{team: db, disk: hdd, kubernetes.io/arch: arm64}",
+        "[{key: dedicated, value: db, effect: NoSchedule}]");
+    api.kubectl("delete", "node", "cp1");
+    register("cp1", "{disk: ssd}", "[]");
+    Path snapshot = folder.resolve("snapshot.db");
+    try (EtcdConnection member = EtcdConnection.open(ClientOptions.of(etcd.member(0).endpoint()));
+        Repository backup =
+            Repository.openOrCreate(ObjectStores.open(folder.resolve("backup").toString()))) {
+      member.downloadSnapshot(member.endpoints().get(0), snapshot);
+      SnapshotImport.of(List.of(snapshot.toString())).into(backup);
+      DeletedNodes deleted = DeletedNodes.in(backup.contents(backup.lineages().get(0), folder));
+
+      new ControlPlaneRole(machine, deleted, warnings::add).restore(Duration.ZERO);
+    }
+
+    assertThat(ofNode(".metadata.labels")).contains(ROLE, "team", "ssd").doesNotContain("arm64");
+    assertThat(ofNode(".spec.taints")).contains(ROLE, "dedicated");
+  }
+
+  @Test
   void leavesExistingNodeAlone() throws Exception {
     register("cp2", LABELS, TAINT);
     register("cp1", LABELS, "[]");
@@ -142,7 +171,7 @@ final class ControlPlaneRoleTest {
   }
 
   private void restoreRole(Duration timeout) throws InterruptedException {
-    new ControlPlaneRole(machine, warnings::add).restore(timeout);
+    new ControlPlaneRole(machine, DeletedNodes.NONE, warnings::add).restore(timeout);
   }
 
   private static String ofNode(String field) throws Exception {

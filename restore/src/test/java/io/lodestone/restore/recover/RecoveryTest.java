@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.files.FileSet;
@@ -581,6 +582,51 @@ final class RecoveryTest {
             PosixFilePermissions.toString(
                 Files.getPosixFilePermissions(machine.resolve("/etc/token"))))
         .isEqualTo("rw-r-----");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"enabled", "disabled"})
+  void enablesUnitAndUndoesOnlyThat(String before) throws Exception {
+    systemctl("stop");
+    write("/unit-state", before);
+    for (String lost : List.of("/var", "/wal")) {
+      DurableFiles.deleteTree(machine.resolve(lost));
+    }
+
+    run(fromBackup());
+    assertThat(machine.resolve("/unit-state")).hasContent("enabled");
+
+    undo();
+    assertThat(machine.resolve("/unit-state")).hasContent(before);
+  }
+
+  @Test
+  void keepsOldLogInsideWalDirectoryWhenEtcdStartsMidSwap() throws Exception {
+    systemctl("stop");
+    String aside = DataSwap.PREFIX + "test";
+    // A folder that exists inside is used, as it always is in a mount point.
+    Path inside = Files.createDirectory(machine.resolve("/wal/" + aside));
+    List<DataSwap> swaps =
+        DataSwap.of(machine, new InstallationFinder(machine).find(Optional.empty()), aside);
+    for (DataSwap swap : swaps) {
+      swap.setOldAside();
+    }
+    assertThat(
+            MemberDataCheck.full(swaps.get(0).directory(), swaps.get(1).directory()).needsRepair())
+        .isTrue();
+
+    systemctl("start");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> machine.run("systemctl", "is-active").exitCode() != 0);
+
+    assertThat(inside.resolve("old")).isDirectoryContaining("glob:**.wal");
+    for (DataSwap swap : swaps) {
+      swap.bringOldBack();
+    }
+    assertThat(machine.resolve("/wal/" + MemberDataCheck.WAL_GUARD)).doesNotExist();
+    systemctl("start");
+    awaitKeys("early", "late");
   }
 
   private KeptFile kept(String path, String content) throws IOException {

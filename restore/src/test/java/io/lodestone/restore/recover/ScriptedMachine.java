@@ -53,6 +53,8 @@ final class ScriptedMachine {
         runs() { ! flock -n lock true; }
         case $1 in
           is-active) runs && echo active ;;
+          is-enabled) cat unit-state ;;
+          enable|disable) echo $1d >unit-state ;;
           stop) ! runs || kill -9 "$(cat pid)"; flock lock true ;;
           start) runs || { exec 9>lock; flock 9; %2$s --name %3$s --data-dir var/lib/etcd --wal-dir wal --election-timeout %7$s --heartbeat-interval %8$s \\
             --listen-client-urls %4$s --advertise-client-urls %4$s --listen-peer-urls %5$s --initial-advertise-peer-urls %5$s \\

@@ -7,6 +7,7 @@ import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import io.lodestone.testkit.simulation.SimulatedProcess;
@@ -203,9 +204,18 @@ final class SimulatedMember implements LocalMember, Peers {
   }
 
   @Override
-  public List<String> startDependents(List<Path> changedFiles, Duration timeout) {
+  public List<String> startDependents(
+      List<Path> changedFiles, DeletedNodes deleted, Duration timeout) {
     return List.of();
   }
+
+  @Override
+  public List<String> enableUnits(Path folder) {
+    return List.of();
+  }
+
+  @Override
+  public void disableUnits(Installation installation, Path folder) {}
 
   @Override
   public void startAgent() {
