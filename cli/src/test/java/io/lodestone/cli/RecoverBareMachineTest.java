@@ -73,8 +73,14 @@ final class RecoverBareMachineTest {
       machine.program(
           "k0s",
           "exec etcd --name host --data-dir /var/lib/k0s/etcd" + FLAGS.formatted(ca, client));
-      machine.unit("k0scontroller", "ExecStart=/usr/local/bin/k0s controller");
+      machine.unit(
+          "k0scontroller",
+          "ExecStart=/usr/local/bin/k0s controller\n[Install]\nWantedBy=multi-user.target");
       loseAndRecover(machine, "k0scontroller", ca, client, "/var/lib/k0s");
+
+      assertThat(machine.run("systemctl is-enabled k0scontroller")).startsWith("enabled");
+      machine.run("lodestone recover --undo --yes");
+      assertThat(machine.run("! systemctl is-enabled k0scontroller")).startsWith("disabled");
     }
   }
 
@@ -136,7 +142,7 @@ final class RecoverBareMachineTest {
     }
 
     assertThat(machine.run("lodestone recover --yes --output json" + backup))
-        .contains("\"proved\" : true");
+        .contains("\"proved\" : true", "\"backup\" : \"no-agent\"", "NOT BACKED UP");
     assertThat(machine.run(etcdctl(ca, client) + "get precious")).contains("42");
     assertThat(machine.run("stat -c '%U %a' " + client + ".key"))
         .isEqualToIgnoringNewLines("etcd 640");

@@ -373,8 +373,10 @@ public final class RecoverCommand implements Callable<Integer> {
       questions.confirm();
     }
     List<RecoveredMember> members = recovery.run();
-    output.print(withMembers(describe(overview.plan(), point), members));
-    display.nextSteps(overview, members, recovery.hostsWithoutAgent());
+    List<String> withoutAgent = recovery.hostsWithoutAgent();
+    String backup = display.backupState(overview, withoutAgent).label();
+    output.print(withMembers(describe(overview.plan(), point).fact("backup", backup), members));
+    display.nextSteps(overview, members, withoutAgent);
     return ExitCodes.DONE;
   }
 

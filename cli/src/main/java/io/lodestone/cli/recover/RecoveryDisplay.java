@@ -41,6 +41,21 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   private List<String> toRestart = List.of();
   private final Set<String> withControlPlane = new HashSet<>();
   private boolean startedAgent;
+  private boolean backedUp;
+
+  /** What is known about the backup of the recovered cluster. */
+  enum BackupState {
+    RESUMED,
+    /** An agent was running already, and was not waited for. */
+    UNCHECKED,
+    /** An agent was started, and has stored nothing in time. */
+    NOT_WRITING,
+    NO_AGENT;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
 
   RecoveryDisplay(CommandSpec command) {
     super(command);
@@ -72,7 +87,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
       line("left out", "all leases and their keys");
     }
     outcome(overview);
-    if (!elsewhere.isEmpty() && overview.origin() != RecoveryOverview.Origin.JOINED) {
+    if (!elsewhere.isEmpty()
+        && overview.origin() != RecoveryOverview.Origin.JOINED
+        && overview.origin() != RecoveryOverview.Origin.FINISHED) {
       line(
           "or",
           "if they are lost for good, "
@@ -110,8 +127,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     if (!elsewhere.isEmpty()) {
       line(
           "also",
-          String.join(", ", elsewhere)
-              + " must be recovered too: "
+          (overview.origin() == RecoveryOverview.Origin.NEW
+                  ? String.join(", ", elsewhere) + " must be recovered too: "
+                  : "only if you have not done so yet on " + String.join(" or ", elsewhere) + ": ")
               + overview
                   .fileForOthers()
                   .map(
@@ -234,7 +252,17 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
 
   @Override
   public void backupResumed(long revision) {
+    backedUp = true;
     err.println("the agent has backed up revision " + revision);
+  }
+
+  BackupState backupState(RecoveryOverview overview, List<String> withoutAgent) {
+    if (startedAgent) {
+      return backedUp ? BackupState.RESUMED : BackupState.NOT_WRITING;
+    }
+    return withoutAgent.size() < overview.hosts().size()
+        ? BackupState.UNCHECKED
+        : BackupState.NO_AGENT;
   }
 
   void rejoinPlan(Rejoin.Plan plan) {
@@ -384,7 +412,8 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               "next:  restart kube-apiserver, kube-controller-manager and kube-scheduler on "
                   + String.join(", ", toRestart)));
     }
-    if (startedAgent || withoutAgent.size() < overview.hosts().size()) {
+    BackupState backup = backupState(overview, withoutAgent);
+    if (backup != BackupState.NO_AGENT) {
       err.println("next:  check the backup with 'lodestone status'");
     } else if (overview.plan().point().lineage().isEmpty()) {
       err.println("next:  set up backups: lodestone init --help");
@@ -394,10 +423,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               + AgentFiles.SETTINGS
               + ", then start the agents with 'lodestone init --hosts'");
     } else {
-      warning(
-          "no backup agent runs on "
-              + String.join(", ", withoutAgent)
-              + "; unless one runs elsewhere, nothing is backed up");
+      warning("no backup agent runs on " + String.join(", ", withoutAgent));
       err.println(
           KeyText.visible(
               "next:  start the agent or restart 'backup run'. On a replaced machine: lodestone init "
@@ -412,5 +438,10 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                   + " or their replacements, one at a time; or join new machines, then 'lodestone init --hosts'"));
     }
     err.println("next:  delete the old data once you no longer need --undo");
+    if (backup == BackupState.NOT_WRITING) {
+      warning("the cluster is back, but it is NOT BACKED UP: its agent has stored nothing yet");
+    } else if (backup == BackupState.NO_AGENT) {
+      warning("the cluster is back, but it is NOT BACKED UP, unless an agent runs elsewhere");
+    }
   }
 }
