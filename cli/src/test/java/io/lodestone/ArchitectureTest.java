@@ -2,8 +2,10 @@ package io.lodestone;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -24,6 +26,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.restore.StreamTransfer;
+import io.lodestone.restore.keys.KeyRestore;
+import io.lodestone.restore.keys.SelectedKeys;
+import io.lodestone.revisions.RevisionSink;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.server.DataDirectorySink;
 import java.io.PrintStream;
 import java.net.http.HttpClient;
 import java.time.Instant;
@@ -35,13 +43,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /**
  * The arrows of the house that Maven cannot see, because what a module uses is also on the class
  * path of those who use it.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ArchitectureTest {
-  static final JavaClasses HOUSE =
+  /** Not static, since it would then fill much of the heap during all later tests of this JVM. */
+  private final JavaClasses program =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.lodestone");
@@ -49,6 +60,18 @@ final class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> FEATURES_OF_THE_REPOSITORY =
       JavaClass.Predicates.resideInAPackage(
           "io.lodestone.repository.[write|point|detour|lookup|lineage|retention|copy|verify|notes|moments|follow|owner]");
+
+  /**
+   * Front ends parse, call the entry class of a job, and print. They assemble no job themselves.
+   */
+  private static final String[] FRONT_ENDS = {
+    "io.lodestone.cli..", "io.lodestone.console..", "io.lodestone.operator..", "io.lodestone.ctl.."
+  };
+
+  private static final DescribedPredicate<JavaClass> PARTS_OF_JOBS =
+      assignableTo(RevisionSink.class)
+          .or(assignableTo(RevisionStream.class))
+          .or(belongToAnyOf(StreamTransfer.class, SelectedKeys.class, KeyRestore.class));
 
   @Test
   void arrowsPointDown() {
@@ -236,7 +259,7 @@ final class ArchitectureTest {
             "console",
             "ctl",
             "cli")
-        .check(HOUSE);
+        .check(program);
   }
 
   /**
@@ -254,7 +277,7 @@ final class ArchitectureTest {
         .ignoreDependency(
             JavaClass.Predicates.resideInAPackage("io.lodestone.migrate"),
             JavaClass.Predicates.resideInAPackage("io.lodestone.migrate.*"))
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -265,7 +288,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.lodestone.repository")
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -275,7 +298,7 @@ final class ArchitectureTest {
         .resideOutsideOfPackage("io.lodestone.repository..")
         .should()
         .dependOnClassesThat(FEATURES_OF_THE_REPOSITORY)
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -288,7 +311,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("software.amazon..", "io.minio..", "okhttp3..")
-        .check(HOUSE);
+        .check(program);
   }
 
   /** Projects that embed a store may have pinned Netty 4.1. */
@@ -298,7 +321,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveNameMatching("io\\.netty\\..*(IoHandler|IoEventLoop).*")
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -314,14 +337,14 @@ final class ArchitectureTest {
                         JavaClass.Predicates.resideInAnyPackage(
                             "io.lodestone.raft..", "io.lodestone.concurrent"))))
         .allowEmptyShould(true)
-        .check(HOUSE);
+        .check(program);
     noClasses()
         .that()
         .resideOutsideOfPackage("io.lodestone.raft.ratis")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.apache.ratis..")
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -339,7 +362,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.grpc.netty..", "io.netty..")
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -350,7 +373,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..")
-        .check(HOUSE);
+        .check(program);
   }
 
   /** Event loops are the exception: Netty's own factory makes their threads. */
@@ -368,7 +391,7 @@ final class ArchitectureTest {
         .callCodeUnitWhere(
             describe(
                 "a pool is made without a thread factory", ArchitectureTest::makesUnnamedThreads))
-        .check(HOUSE);
+        .check(program);
   }
 
   /**
@@ -390,7 +413,7 @@ final class ArchitectureTest {
         .orShould()
         .callMethodWhere(
             target(owner(assignableTo(HttpClient.class))).and(target(name("sendAsync"))))
-        .check(HOUSE);
+        .check(program);
   }
 
   /** A seed of the migration's simulation repeats only if these take all time from a scheduler. */
@@ -413,7 +436,7 @@ final class ArchitectureTest {
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(Threads.class, Executors.class, Stopwatch.class, ThreadLocalRandom.class)
-        .check(HOUSE);
+        .check(program);
   }
 
   private static boolean makesUnnamedThreads(JavaCall<?> call) {
@@ -437,7 +460,7 @@ final class ArchitectureTest {
         .doNotHaveSimpleName("MirrorCommand")
         .should()
         .callMethodWhere(target(nameMatching("schedule(AtFixedRate|WithFixedDelay)")))
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -451,7 +474,7 @@ final class ArchitectureTest {
         .callConstructorWhere(target(owner(mapper)))
         .orShould()
         .callMethodWhere(target(owner(mapper)).and(target(name("builder"))))
-        .check(HOUSE);
+        .check(program);
   }
 
   @Test
@@ -462,7 +485,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(PrintStream.class)
-        .check(HOUSE);
+        .check(program);
   }
 
   /** KeyText shows them; what turns them into text itself puts them into JSON. */
@@ -477,6 +500,31 @@ final class ArchitectureTest {
         .doNotHaveSimpleName("KeyValueFormatOptions")
         .should()
         .callMethod(ByteString.class, "toStringUtf8")
-        .check(HOUSE);
+        .check(program);
+  }
+
+  /**
+   * The restore module lies below the store's, so a front end hands it {@code
+   * DataDirectorySink::new}. The next test keeps it from using that sink itself.
+   */
+  @Test
+  void frontEndsKnowNoSinksAndStreams() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(FRONT_ENDS)
+        .should()
+        .dependOnClassesThat(
+            PARTS_OF_JOBS.and(DescribedPredicate.not(belongToAnyOf(DataDirectorySink.class))))
+        .check(program);
+  }
+
+  @Test
+  void frontEndsCallNoSinkAndNoStream() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(FRONT_ENDS)
+        .should()
+        .callCodeUnitWhere(targetOwner(PARTS_OF_JOBS))
+        .check(program);
   }
 }
