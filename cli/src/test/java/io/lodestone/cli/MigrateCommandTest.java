@@ -140,7 +140,8 @@ final class MigrateCommandTest {
         await().atMost(TIMEOUT).until(() -> Files.exists(plan.dataDir("m1")));
         try (EtcdCluster destination = plan.start()) {
           await().atMost(TIMEOUT).until(() -> isAt("STEADY", run));
-          try (Workload workload = Workload.start(3, 20, false, List.of(source.channel(0)))) {
+          try (Workload workload =
+              Workload.startForMigration(3, 20, false, List.of(source.channel(0)))) {
             await().atMost(TIMEOUT).until(() -> workload.writes() > 100);
           }
           await().atMost(TIMEOUT).until(() -> status().json().path("lagRevisions").asInt() == 0);

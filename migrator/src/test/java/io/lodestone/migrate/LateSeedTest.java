@@ -64,7 +64,7 @@ final class LateSeedTest {
       CompletableFuture<Void> run = move.start(move.migration(false));
       try (Acknowledged writer = Acknowledged.start(move.old);
           Workload workload =
-              Workload.start(29, 5, false, List.of(move.source.channel(members - 1)))) {
+              Workload.startForMigration(29, 5, false, List.of(move.source.channel(members - 1)))) {
         move.awaitPhase(run, Phase.STEADY);
         long target = workload.writes() + 300;
         await().atMost(Move.TIMEOUT).until(() -> workload.writes() >= target);
@@ -205,7 +205,8 @@ final class LateSeedTest {
       FlakyTcpProxy slow = move.linksToDestination().get(0);
       slow.slowDown(200);
       try (Workload workload =
-          Workload.start(31, 10, false, Collections.nCopies(2, move.source.channel(0)))) {
+          Workload.startForMigration(
+              31, 10, false, Collections.nCopies(2, move.source.channel(0)))) {
         await().atMost(Move.TIMEOUT).until(() -> Files.exists(stopping) || run.isDone());
         slow.slowDown(0);
         move.destination().close();

@@ -80,7 +80,8 @@ final class LogShippingTest {
               assertTakenOver(move);
             }
           });
-      try (Workload workload = Workload.start(1, 2, true, List.of(move.source.channel(0)))) {
+      try (Workload workload =
+          Workload.startForMigration(1, 2, true, List.of(move.source.channel(0)))) {
         CompletableFuture<Void> run = move.start(move.migration(false));
         move.startDestination();
         move.awaitPhase(run, Phase.STEADY);

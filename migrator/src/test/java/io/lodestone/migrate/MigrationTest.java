@@ -85,7 +85,8 @@ final class MigrationTest {
       // One revision after the other is repeated: two writers that do not rest are faster than that
       // on a slow disk.
       try (Workload workload =
-          Workload.start(17, 40, false, List.of(move.source.channel(0), move.source.channel(0)))) {
+          Workload.startForMigration(
+              17, 40, false, List.of(move.source.channel(0), move.source.channel(0)))) {
         move.startDestination();
         move.awaitPhase(run, Phase.STEADY);
         try (KeptLease late = KeptLease.grant(move.source.channel(0), 4)) {

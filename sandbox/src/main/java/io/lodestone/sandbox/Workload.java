@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -50,10 +51,12 @@ public final class Workload implements AutoCloseable {
   private final AtomicLong writes = new AtomicLong();
   private final ConcurrentLinkedDeque<Long> leases = new ConcurrentLinkedDeque<>();
   private final long pauseMillis;
+  private final IntUnaryOperator adjustTtl;
   private volatile boolean stopped;
 
-  private Workload(long pauseMillis) {
+  private Workload(long pauseMillis, IntUnaryOperator adjustTtl) {
     this.pauseMillis = pauseMillis;
+    this.adjustTtl = adjustTtl;
   }
 
   /**
@@ -66,7 +69,21 @@ public final class Workload implements AutoCloseable {
    */
   public static Workload start(
       long seed, long pauseMillis, boolean compacting, List<? extends Channel> channels) {
-    Workload workload = new Workload(pauseMillis);
+    return startWriters(new Workload(pauseMillis, ttl -> ttl), seed, compacting, channels);
+  }
+
+  /**
+   * Like {@link #start}, but each lease lasts either a few seconds or more than a minute. Before it
+   * ends, a migration waits out the abandoned leases of up to a minute.
+   */
+  public static Workload startForMigration(
+      long seed, long pauseMillis, boolean compacting, List<? extends Channel> channels) {
+    Workload workload = new Workload(pauseMillis, ttl -> ttl <= 10 ? ttl : ttl + 60);
+    return startWriters(workload, seed, compacting, channels);
+  }
+
+  private static Workload startWriters(
+      Workload workload, long seed, boolean compacting, List<? extends Channel> channels) {
     for (int i = 0; i < channels.size(); i++) {
       Writer writer =
           workload.new Writer(new Random(seed + i), channels.get(i), compacting && i == 0);
@@ -252,7 +269,9 @@ public final class Workload implements AutoCloseable {
 
     private void grantLease() {
       LeaseGrantRequest request =
-          LeaseGrantRequest.newBuilder().setTTL(2 + random.nextInt(60)).build();
+          LeaseGrantRequest.newBuilder()
+              .setTTL(adjustTtl.applyAsInt(2 + random.nextInt(60)))
+              .build();
       leases.addFirst(lease.withDeadlineAfter(5, TimeUnit.SECONDS).leaseGrant(request).getID());
     }
 
