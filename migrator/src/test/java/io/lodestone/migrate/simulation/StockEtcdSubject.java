@@ -146,6 +146,15 @@ final class StockEtcdSubject implements ContractSubject, AutoCloseable {
   @Override
   public void stall(Duration duration) throws IOException, InterruptedException {
     signal("-STOP");
+    // On a busy machine, a member can still answer after kill has returned.
+    for (EtcdMember member : etcd.members()) {
+      List<String> state = List.of("ps", "-o", "state=", "-p", Long.toString(member.pid()));
+      Awaitility.await()
+          .dontCatchUncaughtExceptions()
+          .pollDelay(Duration.ZERO)
+          .atMost(PATIENCE)
+          .until(() -> ProgramRunner.run(state).strip().startsWith("T"));
+    }
     stallEnd = timer.schedule(() -> signal("-CONT"), duration.toMillis(), TimeUnit.MILLISECONDS);
   }
 
