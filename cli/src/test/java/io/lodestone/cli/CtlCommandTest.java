@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * codes and a real terminal.
  */
 @Tag("slow")
+@Tag("jdk")
 final class CtlCommandTest {
   @TempDir static Path folder;
   @AutoClose private static EtcdCluster etcd;
@@ -131,6 +132,8 @@ final class CtlCommandTest {
     Process terminal =
         start(
             screen,
+            "env",
+            "--default-signal=INT", // A shell's background jobs inherit an ignored SIGINT.
             "script",
             "-qfec",
             "exec ./lodestone ctl --user ann --repository " + folder.resolve("backups"),
