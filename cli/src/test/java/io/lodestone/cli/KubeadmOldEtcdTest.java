@@ -1,7 +1,11 @@
 package io.lodestone.cli;
 
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.Combinations;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** etcd 3.5.16 stores the members that kubeadm has joined as nameless learners. */
 @EnabledIf("io.lodestone.cli.KubeadmLab#isPossible")
@@ -9,5 +13,13 @@ final class KubeadmOldEtcdTest extends KubeadmAccidents {
   @Override
   EtcdRelease release() {
     return EtcdRelease.of("3.5.16");
+  }
+
+  @Override
+  @Test
+  @Order(4)
+  @EnabledIfSystemProperty(named = Combinations.PROPERTY, matches = "true")
+  void rejoinsDivergedMember() throws Exception {
+    super.rejoinsDivergedMember();
   }
 }

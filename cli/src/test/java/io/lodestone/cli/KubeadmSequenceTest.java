@@ -5,6 +5,7 @@ import static io.lodestone.cli.KubeadmAccidents.HOSTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.Combinations;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -172,6 +174,7 @@ final class KubeadmSequenceTest {
 
   @Test
   @Order(5)
+  @EnabledIfSystemProperty(named = Combinations.PROPERTY, matches = "true")
   void listsEveryLineageAfterSecondRecoveryToNewestPoint() throws Exception {
     cluster.assertWriteReachesBackup();
 

@@ -16,6 +16,7 @@ import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.Combinations;
 import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,11 +28,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -87,8 +89,15 @@ final class HistorySynthesizerTest {
     }
   }
 
+  static Stream<Arguments> bases() {
+    return Combinations.of(
+        Stream.of(
+            Arguments.of("3.4", 1, 60), Arguments.of("3.5", 4, 2500), Arguments.of("3.5", 5, 2)),
+        Stream.of(Arguments.of("3.4", 2, 2500), Arguments.of("3.5", 3, 60)));
+  }
+
   @ParameterizedTest
-  @CsvSource({"3.4,1,60", "3.4,2,2500", "3.5,3,60", "3.5,4,2500", "3.5,5,2"})
+  @MethodSource("bases")
   void anyHistoryCanBeForgedOnAnEmptyCluster(String minor, long seed, long base) throws Exception {
     RandomHistory history = new RandomHistory(seed);
     List<StreamItem> items = history.stream(base, base + 60);
@@ -101,8 +110,14 @@ final class HistorySynthesizerTest {
     }
   }
 
+  static Stream<Arguments> gaps() {
+    return Combinations.of(
+        Stream.of(Arguments.of("3.5", 12, 150), Arguments.of("3.4", 13, 1500)),
+        Stream.of(Arguments.of("3.4", 11, 150), Arguments.of("3.5", 14, 1500)));
+  }
+
   @ParameterizedTest
-  @CsvSource({"3.4,11,150", "3.5,12,150", "3.4,13,1500", "3.5,14,1500"})
+  @MethodSource("gaps")
   void aGapIsForgedInPlace(String minor, long seed, long gap) throws Exception {
     RandomHistory history = new RandomHistory(seed);
     try (Destination destination = fresh(minor);

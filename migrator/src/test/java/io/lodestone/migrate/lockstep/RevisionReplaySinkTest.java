@@ -25,6 +25,7 @@ import io.lodestone.revisions.StreamItem.UserState;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.Combinations;
 import io.lodestone.testkit.OwnThread;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,11 +40,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays into stock etcd, held against what the history itself hashes to. */
@@ -58,9 +60,15 @@ final class RevisionReplaySinkTest {
         EtcdCluster.of(EtcdRelease.of(minor), folder.resolve("etcd")).flags(flags).start());
   }
 
+  static Stream<Arguments> histories() {
+    return Combinations.of(
+        Stream.of(Arguments.of("3.4", 1), Arguments.of("3.5", 3)),
+        Stream.of(Arguments.of("3.4", 2), Arguments.of("3.5", 4)));
+  }
+
   /** The contract of every sink, with the base in directories and the tail in lockstep. */
   @ParameterizedTest
-  @CsvSource({"3.4,1", "3.4,2", "3.5,3", "3.5,4"})
+  @MethodSource("histories")
   void anyHistoryKeepsItsDigestBehindASeededBase(String minor, long seed) throws Exception {
     RandomHistory history = new RandomHistory(seed);
     List<StreamItem> items = withoutUsers(history.stream(60, 200));
@@ -285,8 +293,14 @@ final class RevisionReplaySinkTest {
     }
   }
 
+  static Stream<Arguments> batches() {
+    return Combinations.of(
+        Stream.of(Arguments.of("3.4", 20), Arguments.of("3.5", 1)),
+        Stream.of(Arguments.of("3.5", 20)));
+  }
+
   @ParameterizedTest
-  @CsvSource({"3.4,20", "3.5,1", "3.5,20"})
+  @MethodSource("batches")
   void aDestinationKilledWhileItIsReplayedIntoLosesAndRepeatsNothing(String minor, int together)
       throws Exception {
     MadeHistory history = new MadeHistory();

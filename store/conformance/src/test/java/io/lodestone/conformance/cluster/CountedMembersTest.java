@@ -12,6 +12,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc.KVBlockingStub;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.Combinations;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +39,10 @@ final class CountedMembersTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
+  /** Stock etcd only confirms that the tests expect what it does. */
   static Stream<Optional<EtcdRelease>> programs() {
-    return Stream.of(Optional.empty(), Optional.of(EtcdRelease.of("3.5")));
+    return Combinations.of(
+        Stream.of(Optional.empty()), Stream.of(Optional.of(EtcdRelease.of("3.5"))));
   }
 
   @ParameterizedTest

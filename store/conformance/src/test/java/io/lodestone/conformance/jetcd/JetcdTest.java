@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.conformance.Contestant;
 import io.lodestone.conformance.Contestants;
+import io.lodestone.testkit.Combinations;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -18,13 +20,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 @ParameterizedClass
-@MethodSource("io.lodestone.conformance.Contestants#candidates")
+@MethodSource("candidates")
 final class JetcdTest {
   /** What stock etcd shows in each scene; the same for all candidates. */
   private static final Map<Scene, List<String>> EXPECTED = new EnumMap<>(Scene.class);
 
   @Parameter Contestants candidate;
   @TempDir Path folder;
+
+  /** The store, and the proxy in front of etcd. RequestsTest also combines the two. */
+  static Stream<Contestants> candidates() {
+    List<Contestants> all = Contestants.candidates();
+    return Combinations.of(all.stream().limit(2), all.stream().skip(2));
+  }
 
   @ParameterizedTest
   @EnumSource
