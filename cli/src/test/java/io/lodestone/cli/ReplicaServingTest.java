@@ -27,10 +27,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What stands around a replica's API: TLS, the JSON gateway, metrics, and all that it forwards. */
+@Tag("jdk")
 final class ReplicaServingTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final EtcdRelease ETCD = EtcdRelease.of("3.5");

@@ -9,10 +9,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A mapper of Jackson's takes a short command a quarter of its time, and no result would tell. */
+@Tag("jdk")
 final class ShortCommandsTest {
   @TempDir private Path folder;
 

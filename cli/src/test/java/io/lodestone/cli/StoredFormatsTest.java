@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("ci")
 @Timeout(180)
+@Tag("jdk")
 final class StoredFormatsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

@@ -8,11 +8,13 @@ import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves between clusters that ask their clients for certificates. */
+@Tag("jdk")
 final class SecuredMigrationTest {
   @TempDir Path folder;
 

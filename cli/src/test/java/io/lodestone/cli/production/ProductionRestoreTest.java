@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("ci")
+@Tag("jdk")
 final class ProductionRestoreTest {
   @TempDir Path folder;
 
