@@ -3,6 +3,7 @@ package io.lodestone.client;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.transport.MemberChannel;
 import io.lodestone.tls.ReloadingKeyManager;
 import io.lodestone.tls.ReloadingTrustManager;
 import io.netty.channel.ChannelOption;

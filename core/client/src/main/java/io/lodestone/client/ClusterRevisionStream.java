@@ -1,6 +1,8 @@
 package io.lodestone.client;
 
 import io.lodestone.api.LeaseId;
+import io.lodestone.client.spool.Spool;
+import io.lodestone.client.spool.SpooledItem;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;

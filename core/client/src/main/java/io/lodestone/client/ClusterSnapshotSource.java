@@ -2,6 +2,7 @@ package io.lodestone.client;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.spool.PendingSnapshot;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;

@@ -1,6 +1,7 @@
 package io.lodestone.client;
 
 import io.lodestone.api.LeaseId;
+import io.lodestone.client.spool.Spool;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;

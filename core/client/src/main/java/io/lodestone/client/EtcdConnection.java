@@ -34,6 +34,7 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.transport.MemberChannel;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.revisions.files.BulkWork;
 import io.lodestone.revisions.files.EtcdLatency;

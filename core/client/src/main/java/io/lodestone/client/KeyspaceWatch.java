@@ -17,6 +17,8 @@ import io.lodestone.api.etcdserverpb.WatchGrpc;
 import io.lodestone.api.etcdserverpb.WatchProgressRequest;
 import io.lodestone.api.etcdserverpb.WatchRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
+import io.lodestone.client.transport.WatchFragmentation;
+import io.lodestone.client.transport.WatchResponseSplitter;
 import io.lodestone.concurrent.HeapShares;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;

@@ -7,6 +7,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
 import io.lodestone.api.etcdserverpb.WatchResponse;
 import io.lodestone.api.mvccpb.Event;
+import io.lodestone.client.spool.Spool;
+import io.lodestone.client.spool.SpooledItem;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;

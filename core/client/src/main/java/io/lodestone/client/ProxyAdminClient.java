@@ -17,6 +17,7 @@ import io.lodestone.api.proxypb.ReleaseWritesRequest;
 import io.lodestone.api.proxypb.SwitchClusterRequest;
 import io.lodestone.api.proxypb.TrafficRequest;
 import io.lodestone.api.proxypb.TrafficResponse;
+import io.lodestone.client.transport.MemberChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.lodestone.client;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.client.spool.PendingSnapshot;
 import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

@@ -1,6 +1,7 @@
 package io.lodestone.client;
 
 import io.lodestone.api.LeaseId;
+import io.lodestone.client.spool.PendingSnapshot;
 import io.lodestone.revisions.BrokenStreamException;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

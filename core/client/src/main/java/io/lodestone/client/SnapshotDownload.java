@@ -6,6 +6,7 @@ import io.grpc.ClientCall;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.etcdserverpb.SnapshotRequest;
+import io.lodestone.client.transport.SnapshotMessage;
 import io.lodestone.concurrent.HeapShares;
 import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;

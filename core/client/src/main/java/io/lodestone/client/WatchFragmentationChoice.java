@@ -3,6 +3,7 @@ package io.lodestone.client;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.client.transport.WatchFragmentation;
 import java.time.Duration;
 
 /**

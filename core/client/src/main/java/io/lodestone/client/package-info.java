@@ -25,28 +25,30 @@
  * polls leases, the compact revision and users, and a third downloads a snapshot while the watch
  * goes on.
  *
+ * <p>Subpackages: {@code spool} has that queue, {@code transport} the additions to gRPC, and {@code
+ * tree} lists keys as folders.
+ *
  * <h2>Classes by job</h2>
  *
  * <ul>
  *   <li><b>Connect.</b> {@link EtcdConnection}, {@link ClientOptions}, {@link Endpoint}, {@link
  *       TlsOptions}, {@link SrvDiscovery}. Internal: {@code ClusterIdentity}.
  *   <li><b>Open channels.</b> {@link Channels}, {@link ProcessEventLoop}, {@link
- *       AnyHostResolverProvider}, {@link HttpClientUrl}. Internal: {@code MemberChannel}, {@code
- *       UnixChannels}.
- *   <li><b>Log in.</b> {@link Credentials}, {@link AuthRetries}. Internal: {@code ConnectionLogin}.
+ *       AnyHostResolverProvider}, {@link HttpClientUrl}. Internal: {@code UnixChannels}.
+ *   <li><b>Log in.</b> {@link Credentials}, {@link AuthRetries}. Internal: {@code ConnectionLogin},
+ *       {@code AuthStatusSupport}.
  *   <li><b>Send requests and report failures.</b> {@link RetryingCalls}, {@link PagedRange}, {@link
  *       StreamingResponses}, {@link UnavailableException}, {@link ClientRemedy}, {@link
  *       ClusterSide}. Internal: {@code CallFailures}.
  *   <li><b>Follow a cluster.</b> {@link EtcdClusterSource}, {@link FollowOptions}. Internal: {@code
- *       ClusterRevisionStream}, {@code Spool}, {@code SpooledItem}, {@code DiskSpool}.
+ *       ClusterRevisionStream}.
  *   <li><b>Keep a watch open.</b> {@link KeyspaceWatch}. Internal: {@code ResumingWatcher}, {@code
- *       RevisionAssembler}, {@code WatchRetryPolicy}, {@code WatchFragmentation}, {@code
- *       WatchFragmentationChoice}, {@code WatchResponseSplitter}.
+ *       WatchRetryPolicy}, {@code WatchFragmentationChoice}.
  *   <li><b>Poll what a watch does not report.</b> {@link UserGrants}. Internal: {@code
  *       ClusterStatePoller}, {@code PolledClusterState}, {@code LeaseTracker}.
  *   <li><b>Download snapshots.</b> {@link ClusterSnapshotSource}, {@link SnapshotDecoder}, {@link
  *       SnapshotProgress}. Internal: {@code SnapshotCapture}, {@code SnapshotDownload}, {@code
- *       SnapshotMessage}, {@code PendingSnapshot}, {@code SnapshotDelivery}.
+ *       SnapshotDelivery}.
  *   <li><b>Read a prefix or kine.</b> {@link PrefixSource}, {@link PrefixSnapshotSource}, {@link
  *       KineSource}. Internal: {@code PrefixStream}, {@code PrefixSnapshotReader}, {@code Kine}.
  *   <li><b>Examine a cluster.</b> {@link QuorumProbe}, {@link CompactionProbe}, {@link

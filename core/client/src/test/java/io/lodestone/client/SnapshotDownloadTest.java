@@ -16,6 +16,7 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.api.etcdserverpb.SnapshotRequest;
 import io.lodestone.api.etcdserverpb.SnapshotResponse;
+import io.lodestone.client.transport.SnapshotMessage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

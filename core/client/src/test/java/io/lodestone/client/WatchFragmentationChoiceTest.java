@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.client.transport.WatchFragmentation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.spool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

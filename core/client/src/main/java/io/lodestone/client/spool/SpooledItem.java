@@ -1,9 +1,9 @@
-package io.lodestone.client;
+package io.lodestone.client.spool;
 
 import io.lodestone.revisions.StreamItem;
 
 /** An item in the {@link Spool}: a revision stream item, or a snapshot that is being downloaded. */
-sealed interface SpooledItem {
+public sealed interface SpooledItem {
 
   /** An item of the revision stream. */
   record Item(StreamItem item) implements SpooledItem {}

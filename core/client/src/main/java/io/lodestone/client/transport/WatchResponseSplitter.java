@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.transport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * If the response was decoded at once, very many small events would take several times the memory
  * of their bytes. Confined to one thread.
  */
-final class WatchResponseSplitter {
+public final class WatchResponseSplitter {
   private static final int MOST_EVENTS = 1000;
 
   private final CodedInputStream bytes;
@@ -22,17 +22,17 @@ final class WatchResponseSplitter {
   private Optional<WatchResponse> header = Optional.empty();
   private boolean ended;
 
-  WatchResponseSplitter(ByteString encoded) {
+  public WatchResponseSplitter(ByteString encoded) {
     this.bytes = encoded.newCodedInput();
     // Sets no limit, since etcd limits only the size of each event.
     int unused = bytes.setSizeLimit(Integer.MAX_VALUE);
   }
 
-  boolean hasNext() {
+  public boolean hasNext() {
     return !ended;
   }
 
-  WatchResponse next() throws IOException {
+  public WatchResponse next() throws IOException {
     while (!ended && next.getEventsCount() < MOST_EVENTS) {
       readField();
     }

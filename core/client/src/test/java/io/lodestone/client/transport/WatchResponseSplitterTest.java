@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

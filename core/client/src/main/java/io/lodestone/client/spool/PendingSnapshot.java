@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.spool;
 
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param armedRevision a watch at the same member delivers everything after this revision. The
  *     snapshot must not be older, or the changes in between would be missing
- * @param epoch number of this base, counted by {@link PolledClusterState}. Lease changes are found
+ * @param epoch number of this base, counted by {@code PolledClusterState}. Lease changes are found
  *     by comparing the cluster's leases with those in a base, and carry the number of that base.
  *     Once a newer base begins, they are discarded
  * @param captured the file; empty if this attempt was given up and another base follows; fails if
  *     there is no point in trying again
  */
-record PendingSnapshot(
+public record PendingSnapshot(
     Reason reason,
     StreamOrigin origin,
     long armedRevision,
@@ -26,7 +26,9 @@ record PendingSnapshot(
     CompletableFuture<Optional<Captured>> captured) {
 
   /**
+   * The downloaded file.
+   *
    * @param capturedAt when the member was in this state, by our clock
    */
-  record Captured(Path file, Instant capturedAt) {}
+  public record Captured(Path file, Instant capturedAt) {}
 }

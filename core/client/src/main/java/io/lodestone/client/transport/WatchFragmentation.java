@@ -1,7 +1,7 @@
-package io.lodestone.client;
+package io.lodestone.client.transport;
 
 /** Whether a watch gets large revisions in fragments or in one response. */
-enum WatchFragmentation {
+public enum WatchFragmentation {
   /**
    * In fragments of 2 MiB at most. A member of stock etcd makes them in a time that grows with the
    * square of the number of events: for 80,000 deletions it takes a minute, in which it sends

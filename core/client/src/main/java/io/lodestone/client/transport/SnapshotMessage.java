@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.transport;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
@@ -17,9 +17,9 @@ import java.io.InputStream;
  * only once after it has come from the network. That matters, since a database comes in tens of
  * thousands of such responses. The receiver owns the response and its array.
  */
-final class SnapshotMessage {
+public final class SnapshotMessage {
   /** The call {@code Maintenance.Snapshot}, with responses of this class. */
-  static final MethodDescriptor<SnapshotRequest, SnapshotMessage> METHOD =
+  public static final MethodDescriptor<SnapshotRequest, SnapshotMessage> METHOD =
       MaintenanceGrpc.getSnapshotMethod().toBuilder(
               MaintenanceGrpc.getSnapshotMethod().getRequestMarshaller(), new Marshalling())
           .build();
@@ -35,11 +35,11 @@ final class SnapshotMessage {
   }
 
   /** The response without its content. */
-  SnapshotResponse envelope() {
+  public SnapshotResponse envelope() {
     return envelope;
   }
 
-  byte[] content() {
+  public byte[] content() {
     return content;
   }
 

@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.spool;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * fragment, [6b]}. During the second one, {@code 5/0 5/1 5/2 Complete(5)} becomes readable. After
  * the third one, {@code 6/0 6/1 Complete(6)} becomes readable.
  */
-final class RevisionAssembler {
+public final class RevisionAssembler {
   private static final long NONE = -1;
 
   private final Spool spool;
@@ -36,12 +36,12 @@ final class RevisionAssembler {
   private Optional<RevisionRecord> lastChange = Optional.empty();
   private Instant lastMark = Instant.MIN;
 
-  RevisionAssembler(Spool spool) {
+  public RevisionAssembler(Spool spool) {
     this.spool = spool;
   }
 
   /** The watch skipped a revision. That is noticed, since every revision has an event. */
-  static final class MissingRevision extends LodestoneException {
+  public static final class MissingRevision extends LodestoneException {
     private static final long serialVersionUID = 1L;
 
     MissingRevision(long awaited, long came) {
@@ -52,41 +52,43 @@ final class RevisionAssembler {
   }
 
   /** The revision up to which everything was published. */
-  long complete() {
+  public long complete() {
     return complete;
   }
 
   /** When the newest mark was made, by the callers' clock. */
-  Instant lastMark() {
+  public Instant lastMark() {
     return lastMark;
   }
 
   /** The last change of that revision, if it came by a watch. */
-  Optional<RevisionRecord> lastChange() {
+  public Optional<RevisionRecord> lastChange() {
     return lastChange;
   }
 
-  boolean atBoundary() {
+  public boolean atBoundary() {
     return open == NONE;
   }
 
   /** Starts again after {@code revision}, and discards an incomplete revision. */
-  void restartAfter(long revision) throws IOException {
+  public void restartAfter(long revision) throws IOException {
     discardOpen();
     complete = revision;
     lastChange = Optional.empty();
   }
 
   /** Discards the incomplete revision, which another watch will read again. */
-  void discardOpen() throws IOException {
+  public void discardOpen() throws IOException {
     spool.rollback();
     open = NONE;
   }
 
   /**
+   * Appends the changes of a response to the spool.
+   *
    * @param at when the response arrived
    */
-  void accept(WatchResponse response, Instant at) throws IOException {
+  public void accept(WatchResponse response, Instant at) throws IOException {
     int events = response.getEventsCount();
     newest = events == 0 ? complete : response.getEvents(events - 1).getKv().getModRevision();
     for (Event event : response.getEventsList()) {
@@ -133,7 +135,7 @@ final class RevisionAssembler {
   }
 
   /** Publishes that the complete revisions were the newest ones at {@code at}. */
-  void mark(Instant at) throws IOException {
+  public void mark(Instant at) throws IOException {
     publish(at);
   }
 

@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.spool;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
@@ -31,7 +31,7 @@ import java.util.Optional;
  * <p>One thread appends, and one polls; {@link #fail} and {@link #end} may be called from any
  * thread.
  */
-final class Spool implements AutoCloseable {
+public final class Spool implements AutoCloseable {
   private static final long ENTRY_OVERHEAD = 96;
 
   private final long memoryLimit;
@@ -69,13 +69,13 @@ final class Spool implements AutoCloseable {
 
   private volatile long newestRevision;
 
-  Spool(Path directory, long memoryLimit, long diskLimit) {
+  public Spool(Path directory, long memoryLimit, long diskLimit) {
     this.memoryLimit = memoryLimit;
     this.disk = new DiskSpool(directory, diskLimit);
   }
 
   /** Adds an item, invisible until {@link #publish}. Fails when the disk limit is reached. */
-  void append(StreamItem item) throws IOException {
+  public void append(StreamItem item) throws IOException {
     if (!fitsInMemory(new SpooledItem.Item(item))) {
       disk.append(SpoolFrame.encode(item));
     }
@@ -85,7 +85,7 @@ final class Spool implements AutoCloseable {
   }
 
   /** Marks the position of a base, and publishes that. */
-  void appendBase(PendingSnapshot base) throws IOException {
+  public void appendBase(PendingSnapshot base) throws IOException {
     if (!fitsInMemory(new SpooledItem.Base(base))) {
       disk.append(SpoolFrame.baseMark());
       synchronized (lock) {
@@ -111,7 +111,7 @@ final class Spool implements AutoCloseable {
     }
   }
 
-  void publish() throws IOException {
+  public void publish() throws IOException {
     disk.publish();
     synchronized (lock) {
       unpublished = 0;
@@ -120,7 +120,7 @@ final class Spool implements AutoCloseable {
     }
   }
 
-  void rollback() throws IOException {
+  public void rollback() throws IOException {
     disk.rollback();
     synchronized (lock) {
       for (; unpublished > 0; unpublished--) {
@@ -134,7 +134,7 @@ final class Spool implements AutoCloseable {
    * Makes the reader fail with {@code cause} after everything published so far. Later failures are
    * ignored.
    */
-  void fail(RuntimeException cause) {
+  public void fail(RuntimeException cause) {
     synchronized (lock) {
       failure = failure.or(() -> Optional.of(cause));
       lock.notifyAll();
@@ -142,19 +142,19 @@ final class Spool implements AutoCloseable {
   }
 
   /** The cause that {@link #fail} was given first. */
-  Optional<RuntimeException> failure() {
+  public Optional<RuntimeException> failure() {
     synchronized (lock) {
       return failure;
     }
   }
 
   /** The last complete revision that was appended; 0 for none. */
-  long newestRevision() {
+  public long newestRevision() {
     return newestRevision;
   }
 
   /** Makes the present call and all later calls of {@link #poll} return nothing. */
-  void end() {
+  public void end() {
     synchronized (lock) {
       ended = true;
       lock.notifyAll();
@@ -162,12 +162,12 @@ final class Spool implements AutoCloseable {
   }
 
   /** Bytes of changes that wait on disk, for tests and metrics. */
-  long diskBytes() {
+  public long diskBytes() {
     return disk.waitingBytes();
   }
 
   /** The next published entry; empty if none came within {@code maxWait} or after {@link #end}. */
-  Optional<SpooledItem> poll(Duration maxWait) throws IOException, InterruptedException {
+  public Optional<SpooledItem> poll(Duration maxWait) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + maxWait.toNanos();
     synchronized (lock) {
       while (!ended && !readable()) {

@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.transport;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.CallOptions;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * does not reset the old channel to idle instead, since a call that begins at the same moment would
  * fail with an {@link IllegalStateException} (grpc-java 1.85). Thread-safe.
  */
-final class MemberChannel extends Channel {
+public final class MemberChannel extends Channel {
   private final Supplier<ManagedChannel> opener;
   private volatile Generation current;
 
@@ -36,23 +36,23 @@ final class MemberChannel extends Channel {
   /**
    * @param opener makes a channel that connects on first use
    */
-  MemberChannel(Supplier<ManagedChannel> opener) {
+  public MemberChannel(Supplier<ManagedChannel> opener) {
     this.opener = opener;
     this.current = new Generation(opener.get());
   }
 
   /** Whether the member is unreachable, as far as is known without an attempt. */
-  boolean isUnreachable() {
+  public boolean isUnreachable() {
     return current.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
   }
 
   /** Begins to connect if the channel is idle; returns whether it is connected already. */
-  boolean connect() {
+  public boolean connect() {
     return current.channel.getState(true) == ConnectivityState.READY;
   }
 
   /** Makes the next call reconnect if the last connection attempt failed. */
-  void revive() {
+  public void revive() {
     if (isUnreachable()) {
       replace();
     }
@@ -94,7 +94,7 @@ final class MemberChannel extends Channel {
   }
 
   /** Closes the channel. Calls that are in progress fail. */
-  synchronized void close() {
+  public synchronized void close() {
     closed = true;
     replaced.ifPresent(generation -> generation.channel.shutdownNow());
     current.channel.shutdownNow();

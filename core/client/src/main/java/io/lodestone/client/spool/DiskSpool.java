@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.spool;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * Queues byte strings in files. One thread writes them and another one reads them. The caller tells
@@ -25,6 +26,7 @@ import java.util.zip.CRC32C;
  * body. Files do not outlive the process. Beside etcd they are still synced, to bound dirty data,
  * but without the pauses of bulk work.
  */
+@NullUnmarked
 final class DiskSpool implements AutoCloseable {
   static final String DAMAGE_HINT = "the spool's disk is faulty: move the spool to another disk";
 
