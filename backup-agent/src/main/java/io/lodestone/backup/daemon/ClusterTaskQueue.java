@@ -68,6 +68,11 @@ final class ClusterTaskQueue implements AutoCloseable {
 
   private boolean performWhenHeapAllows(ScheduledTask task)
       throws IOException, InterruptedException {
+    if (turn.isEmpty()) {
+      return false;
+    }
+    // A bucket that hangs must do so here, while the task holds nothing that other clusters need.
+    work.requireRepositories(task);
     HeapShares.Claim memory = HeapShares.PROCESS.awaitTaskTurn();
     try (memory) {
       return performIfWriting(task);

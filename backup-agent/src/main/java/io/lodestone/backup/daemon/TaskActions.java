@@ -103,6 +103,16 @@ final class TaskActions {
     }
   }
 
+  /** Fails as the task would if one of its repositories cannot be opened. Reads no parts. */
+  void requireRepositories(ScheduledTask task) throws IOException {
+    open().close();
+    if (task == ScheduledTask.COPY) {
+      try (ObjectStore copy = door.openCopy()) {
+        Repository unused = Repository.openOrCreate(copy, plan.repository().cipher());
+      }
+    }
+  }
+
   private void run(ScheduledTask task, long clusterId, Backup backup)
       throws IOException, InterruptedException {
     switch (task) {

@@ -9,10 +9,14 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.Closeable;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Six clusters in one agent with a small heap, while the bucket of five does not answer. */
+/**
+ * Several clusters in one agent with a small heap, while the bucket of all but one does not answer.
+ */
 @NullMarked
 @Tag("slow")
 final class SharedHeapTest {
@@ -78,6 +84,48 @@ final class SharedHeapTest {
       }
       assertThat(repositories.get(1).verify(VerifyReport.Progress.NONE).problems()).isEmpty();
     }
+  }
+
+  @Test
+  void runsTasksWhileAnotherClustersCopyHangs(@TempDir Path folder) throws Exception {
+    Path copyFolder = folder.resolve("copy");
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        EtcdCluster stuck = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("a")).start();
+        EtcdCluster healthy = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("b")).start();
+        Repository copy = Repository.openOrCreate(ObjectStores.open(copyFolder.toString()))) {
+      silent.setSoTimeout(120_000);
+      String bucket =
+          "{address: 's3://copy/prod?region=us-east-1&endpoint=http://127.0.0.1:%s', access-key-file: %s, secret-key-file: %<s}"
+              .formatted(silent.getLocalPort(), Files.writeString(folder.resolve("key"), "unused"));
+      List<String> settings =
+          List.of(
+              "spool-directory: " + folder.resolve("spool"),
+              "clusters:",
+              copyingCluster("stuck", stuck, folder, bucket),
+              copyingCluster("healthy", healthy, folder, copyFolder.toString()));
+      // This heap has room for one task.
+      try (ChildProcess agent =
+              AgentProcess.start(Files.write(folder.resolve("agent.yaml"), settings), "-Xmx112m");
+          Socket unanswered = silent.accept()) {
+        assertThat(unanswered.getInputStream().read()).as("the start of a request").isPositive();
+        for (long revision : List.of(2L, 3L, 4L)) {
+          healthy.etcdctl("put", "key", "value");
+          await()
+              .atMost(Duration.ofSeconds(45))
+              .pollInterval(Duration.ofMillis(500))
+              .untilAsserted(
+                  () ->
+                      assertThat(FlakyBucket.ends(copy))
+                          .as("%s", agent.output())
+                          .containsExactly(revision));
+        }
+      }
+    }
+  }
+
+  private static String copyingCluster(String name, EtcdCluster etcd, Path folder, String copy) {
+    return "  %s: {source: {endpoints: %s}, repository: %s, copy-to: %s, schedules: {copy: every 1s}}"
+        .formatted(name, etcd.endpoints(), folder.resolve(name), copy);
   }
 
   private void writeToAll(int mibEach) {
