@@ -4,8 +4,6 @@ import io.lodestone.console.keys.ValueDiff;
 import io.lodestone.console.text.ShellCommand;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What an action will do. Immutable.
@@ -31,12 +29,6 @@ public record ActionPlan(
 
   ActionPlan withDiff(ValueDiff change) {
     return new ActionPlan(effects, items, Optional.of(change), command);
-  }
-
-  ActionPlan withCommands(ShellCommand... inTurn) {
-    String script =
-        Stream.of(inTurn).map(ShellCommand::toString).collect(Collectors.joining(" &&\n"));
-    return new ActionPlan(effects, items, diff, Optional.of(script));
   }
 
   ActionPlan withCommand(ShellCommand same) {

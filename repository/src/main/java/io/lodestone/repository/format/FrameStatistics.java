@@ -29,13 +29,4 @@ public record FrameStatistics(
         frames.items(),
         frames.uncompressedBytes());
   }
-
-  public FrameStatistics plus(FrameStatistics other) {
-    return new FrameStatistics(
-        frames + other.frames,
-        bytes + other.bytes,
-        records + other.records,
-        items + other.items,
-        uncompressedBytes + other.uncompressedBytes);
-  }
 }

@@ -3,15 +3,10 @@ package io.lodestone.etcdfile.replay;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.Compare;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
-import io.lodestone.api.etcdserverpb.RangeRequest;
 
 /** Reads the key range from a request or a compare. */
 final class RequestRanges {
   private RequestRanges() {}
-
-  static KeyRange range(RangeRequest request) {
-    return new KeyRange(request.getKey(), request.getRangeEnd());
-  }
 
   static KeyRange range(DeleteRangeRequest request) {
     return new KeyRange(request.getKey(), request.getRangeEnd());

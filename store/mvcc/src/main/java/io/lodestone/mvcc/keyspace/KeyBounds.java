@@ -26,9 +26,4 @@ public record KeyBounds(ByteString from, ByteString to) {
   public boolean isEmpty() {
     return !to.isEmpty() && ORDER.compare(from, to) >= 0;
   }
-
-  /** Whether the range ends before {@code key}, which must be at or after {@code from}. */
-  boolean endsBefore(ByteString key) {
-    return !to.isEmpty() && ORDER.compare(key, to) >= 0;
-  }
 }

@@ -101,11 +101,6 @@ public final class MemberTable {
     return version;
   }
 
-  /** The version that a downgrade in progress leads to. */
-  public Optional<String> downgradeTarget() {
-    return downgradeTarget;
-  }
-
   public void apply(MemberChange change, RowSink rows) {
     if (change instanceof MemberChange.Present present) {
       put(present.member(), rows);

@@ -241,16 +241,6 @@ public final class RocksStore implements AutoCloseable {
     }
   }
 
-  /** The length of a row's newest value, which is not copied; 0 if there is no such row. */
-  public long valueBytes(ColumnFamily family, ByteString key) {
-    try {
-      int found = db.get(handle(family), newest, key.toByteArray(), new byte[0]);
-      return found == RocksDB.NOT_FOUND ? 0 : found;
-    } catch (RocksDBException e) {
-      throw RocksFailures.unchecked("reading the length of a row", e);
-    }
-  }
-
   /**
    * @param to empty for no bound
    * @param snapshot null for the newest rows

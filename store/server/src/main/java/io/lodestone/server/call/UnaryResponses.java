@@ -11,11 +11,6 @@ import java.util.function.Supplier;
 public final class UnaryResponses {
   private UnaryResponses() {}
 
-  /** Responds with the result of {@code future}, on the thread that completes it. */
-  public static <T> void send(StreamObserver<T> out, CompletableFuture<T> future) {
-    send(out, future, MoreExecutors.directExecutor());
-  }
-
   private static <T> void send(
       StreamObserver<T> out, CompletableFuture<T> future, Executor sender) {
     var unused =
