@@ -59,7 +59,7 @@ final class ArchitectureTest {
 
   private static final DescribedPredicate<JavaClass> FEATURES_OF_THE_REPOSITORY =
       JavaClass.Predicates.resideInAPackage(
-          "io.lodestone.repository.[write|point|detour|lookup|lineage|retention|copy|verify|notes|moments|follow|owner]");
+          "io.lodestone.repository.[storage|write|point|detour|lookup|lineage|retention|copy|verify|notes|moments|follow|owner]");
 
   /**
    * Front ends parse, call the entry class of a job, and print. They assemble no job themselves.

@@ -13,6 +13,7 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.repository.verify.RepositoryVerifier;
 import java.io.IOException;
 import java.time.Clock;

@@ -21,6 +21,7 @@ import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.storage.RepositoryRoot;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.SpanReservation;
 import java.io.IOException;

@@ -1,16 +1,9 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.repository.chain.LineageObjectNames;
-import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.Sha256;
-import io.lodestone.repository.notes.Origins;
-import io.lodestone.repository.objects.ObjectStore;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -58,19 +51,6 @@ public record Lineage(long clusterId, int timeline) implements Comparable<Lineag
         ByteString.copyFromUtf8(String.format(Locale.ROOT, "%016x/", clusterId))
             .concat(prefix.get());
     return Long.parseUnsignedLong(Sha256.of(both).hex().substring(0, 16), 16);
-  }
-
-  /** All lineages in a store, by cluster and timeline. Costs one request for each. */
-  static List<Lineage> listIn(ObjectStore store) throws IOException {
-    List<Lineage> lineages = new ArrayList<>();
-    Origins origins = new Origins(store, ContentCipher.NONE);
-    for (String folder : store.listFolder(LineageObjectNames.ROOT).folders()) {
-      String name = folder.substring(LineageObjectNames.ROOT.length(), folder.length() - 1);
-      if (origins.exists(name)) {
-        lineages.add(parse(name).orElseThrow());
-      }
-    }
-    return lineages.stream().sorted().toList();
   }
 
   public Lineage previousTimeline() {

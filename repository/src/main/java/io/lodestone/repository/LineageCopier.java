@@ -6,6 +6,8 @@ import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.OwnerRecords;
+import io.lodestone.repository.storage.LockRenewal;
+import io.lodestone.repository.storage.RepositoryStorage;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

@@ -7,6 +7,7 @@ import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.repository.verify.VerdictReader;
 import io.lodestone.repository.write.ResumePositionFinder;

@@ -13,6 +13,8 @@ import io.lodestone.repository.retention.Expiry;
 import io.lodestone.repository.retention.ExpiryPlanner;
 import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.repository.retention.SpanMerge;
+import io.lodestone.repository.storage.LockRenewal;
+import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.repository.write.PartUploader;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -26,6 +26,9 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.repository.retention.CompactionNotice;
+import io.lodestone.repository.storage.LockRenewal;
+import io.lodestone.repository.storage.RepositoryRoot;
+import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.repository.verify.CopyComparison;
 import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.repository.verify.SnapshotComparator;
@@ -136,7 +139,8 @@ public final class Repository implements AutoCloseable {
 
   /** Whether the store holds a repository, however damaged. */
   public static boolean exists(ObjectStore store) throws IOException {
-    return store.size(RepositoryRoot.NAME).isPresent() || !Lineage.listIn(store).isEmpty();
+    return store.size(RepositoryRoot.NAME).isPresent()
+        || !RepositoryStorage.lineagesIn(store).isEmpty();
   }
 
   /** Once one writer has chosen ballots, all use them, whatever their address says. */

@@ -10,6 +10,7 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
@@ -124,7 +125,8 @@ public final class RepositorySource implements RevisionSource {
   public UsedRevisions usedRevisions() throws IOException {
     Origins origins = new Origins(log());
     return UsedRevisions.read(
-        origins, UsedRevisions.related(origins, lineage, Lineage.listIn(log().store())));
+        origins,
+        UsedRevisions.related(origins, lineage, RepositoryStorage.lineagesIn(log().store())));
   }
 
   /** Records a revision bump, so that the next one starts above it. A failure is a warning. */

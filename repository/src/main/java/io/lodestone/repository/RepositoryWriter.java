@@ -24,6 +24,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.write.BaseEntryBuilder;
 import io.lodestone.repository.write.BaseSynthesis;
+import io.lodestone.repository.write.DraftLeases;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.ResumePositionFinder;

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.storage.RepositoryRoot;
+import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.repository.write.ResumePositionFinder;
 import java.io.IOException;
 import java.util.Optional;

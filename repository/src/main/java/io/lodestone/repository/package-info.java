@@ -8,19 +8,19 @@
  * says whether a backup can be relied on. Writers and streams are confined to one thread at a time,
  * everything else here is immutable or thread-safe.
  *
- * <p>This package is the API. The work is done in a package for each feature: {@code write}, {@code
- * point}, {@code detour}, {@code lookup}, {@code lineage}, {@code retention}, {@code copy}, {@code
- * verify} and {@code notes}. Their types are public for this module only, and may change.
+ * <p>This package is the API. The work is done in a package for each feature: {@code storage},
+ * {@code write}, {@code point}, {@code detour}, {@code lookup}, {@code lineage}, {@code retention},
+ * {@code copy}, {@code verify} and {@code notes}. Their types are public for this module only, and
+ * may change.
  *
  * <h2>Classes by job</h2>
  *
  * <ul>
  *   <li><b>Open and describe a repository.</b> {@link Repository}, {@link RepositoryDescription},
- *       {@link LogTail}. Internal: {@code RepositoryRoot}, {@code RepositoryStorage}, {@code
- *       FeatureMarkers}, {@code LineageQueries}.
+ *       {@link LogTail}. Internal: {@code LineageQueries}.
  *   <li><b>Write a backup.</b> {@link RepositoryWriter}, {@link WriterSettings}, {@link
  *       ResumePosition}, {@link EntryBuilder}, {@link BaseDraft}, {@link BaseRequests}. Internal:
- *       {@code CommitOperation}, {@code DraftLeases}, {@code WriterOpener}.
+ *       {@code CommitOperation}, {@code WriterOpener}.
  *   <li><b>Allow only one writer.</b> {@link FencedLogWriter}, {@link TakeoverTimeout}, {@link
  *       WriterSilence}, {@link FencedException}, {@link RepositoryHeldException}.
  *   <li><b>Handle failed writes.</b> {@link StoreRetry}, {@link OptionalWrites}, {@link
@@ -42,7 +42,7 @@
  *       MemberHealth}, {@link MemberChecks}, {@link AgentBuild}.
  *   <li><b>Retain, compact and expire.</b> {@link RetentionPolicy}, {@link PredecessorRetention},
  *       {@link Mark}, {@link CompactionLevels}, {@link CompactionReport}, {@link ExpiryPlan},
- *       {@link ExpiryReport}. Internal: {@code LogMaintenance}, {@code LockRenewal}.
+ *       {@link ExpiryReport}. Internal: {@code LogMaintenance}.
  *   <li><b>Copy to another repository.</b> {@link RepositoryCopySettings}, {@link
  *       RepositoryCopyReport}. Internal: {@code LineageCopier}.
  * </ul>

@@ -9,6 +9,7 @@ import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnconditionalStore;
+import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

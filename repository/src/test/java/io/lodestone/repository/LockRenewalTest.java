@@ -13,6 +13,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.TaggedObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -100,6 +101,17 @@ final class LockRenewalTest {
     assertThat(written)
         .containsOnlyOnce(atBase, later, otherHost, RepositoryRoot.NAME)
         .doesNotContain(replaced);
+  }
+
+  @Test
+  void coversAllBasesInFirstRenewal() throws Exception {
+    String atFirstBase = addFileSet("a", Instant.EPOCH);
+    String atSecondBase = addFileSet("a", history.now().minusSeconds(1));
+    addBase();
+
+    repository.renewLocks(LINEAGE);
+
+    assertThat(written).contains(atFirstBase, atSecondBase);
   }
 
   @Test

@@ -1,10 +1,10 @@
-package io.lodestone.repository;
+package io.lodestone.repository.storage;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
-import io.lodestone.repository.FeatureMarkers.Feature;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -17,6 +17,7 @@ import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.storage.FeatureMarkers.Feature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -29,18 +30,18 @@ import java.util.Set;
  * a writer makes it again. {@link FeatureMarkers} keep concurrent changes from being lost.
  * Thread-safe.
  */
-final class RepositoryRoot implements TakeoverNotices.Rule {
+public final class RepositoryRoot implements TakeoverNotices.Rule {
 
-  static final String NAME = "repository.json";
+  public static final String NAME = "repository.json";
 
   /** The version from which spans may replace entries. */
-  static final int SPAN_VERSION = 2;
+  public static final int SPAN_VERSION = 2;
 
   /** The version in which contents may be encrypted. */
-  static final int ENCRYPTED_VERSION = 3;
+  public static final int ENCRYPTED_VERSION = 3;
 
   /** The version with histories of the keys below a prefix. */
-  static final int PART_VERSION = 4;
+  public static final int PART_VERSION = 4;
 
   /** The version with both encrypted contents and histories below a prefix. */
   private static final int NEWEST_VERSION = 5;
@@ -66,7 +67,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   private volatile boolean ballotsRecorded;
   private volatile boolean noticesRecorded;
 
-  RepositoryRoot(ObjectStore store) {
+  public RepositoryRoot(ObjectStore store) {
     this.store = store;
     this.markers = new FeatureMarkers(store);
   }
@@ -75,7 +76,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
    * The damage of this object in a repository that has backups. Fails if the store holds no
    * repository, or one of an unknown version.
    */
-  Optional<Damage> check() throws IOException {
+  public Optional<Damage> check() throws IOException {
     try {
       int unused = storedVersion();
       return Optional.empty();
@@ -94,12 +95,12 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   /** Whether the object asked for ballots when it was last read. */
-  boolean asksForBallots() {
+  public boolean asksForBallots() {
     return ballotsRecorded;
   }
 
   /** Creates the object if it is missing or damaged, with {@code least} as its lowest version. */
-  void createOrRepair(int least) throws IOException {
+  public void createOrRepair(int least) throws IOException {
     try {
       int unused = storedVersion();
       recordBallots();
@@ -158,7 +159,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   /** The version of the contents, which is the same with ballots and without. */
-  int version() throws IOException {
+  public int version() throws IOException {
     try {
       return storedVersion();
     } catch (MissingObjectException | CorruptDataException e) {
@@ -173,7 +174,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   /** Raises the version to one with takeover notices. Returns false if it has those or ballots. */
-  boolean announceNotices() throws IOException {
+  public boolean announceNotices() throws IOException {
     int unused = version();
     if (noticesRecorded || ballotsRecorded || store.usesBallots()) {
       return false;
@@ -183,13 +184,13 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
     return true;
   }
 
-  boolean isEncrypted() throws IOException {
+  public boolean isEncrypted() throws IOException {
     int version = version();
     return version == ENCRYPTED_VERSION || version == NEWEST_VERSION;
   }
 
   /** Raises the format version. Features that the present version allows stay allowed. */
-  void announce(int version) throws IOException {
+  public void announce(int version) throws IOException {
     int now = version();
     if (now >= joined(now, version)) {
       return;
@@ -209,7 +210,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
    * one log. Ballots need no conditions; their use is recorded for all other writers. Every writer
    * calls this first, so it also repairs a lost change.
    */
-  void requireConditions() throws IOException {
+  public void requireConditions() throws IOException {
     repairLostChange();
     if (store.usesBallots()) {
       int unused = version();
@@ -260,7 +261,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   /** The version that the newest base of each lineage needs. */
   private int versionInUse() throws IOException {
     int version = SPAN_VERSION;
-    for (Lineage lineage : Lineage.listIn(store)) {
+    for (Lineage lineage : RepositoryStorage.lineagesIn(store)) {
       EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
       if (TakeoverNotices.areUsed(log)) {
         noticesRecorded = true;
@@ -289,7 +290,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   private boolean hasLineages() throws IOException {
-    return !Lineage.listIn(store).isEmpty();
+    return !RepositoryStorage.lineagesIn(store).isEmpty();
   }
 
   private ByteString read() throws IOException {

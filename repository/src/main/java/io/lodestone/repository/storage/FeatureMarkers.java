@@ -1,4 +1,4 @@
-package io.lodestone.repository;
+package io.lodestone.repository.storage;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.IdempotentCreate;

@@ -1,4 +1,4 @@
-package io.lodestone.repository;
+package io.lodestone.repository.write;
 
 import io.lodestone.api.LeaseId;
 import io.lodestone.revisions.StreamItem.LeaseState;
@@ -14,38 +14,38 @@ import org.jspecify.annotations.NullMarked;
  * so a snapshot may have some that the log has not seen yet. Confined to the writer's thread.
  */
 @NullMarked
-final class DraftLeases {
+public final class DraftLeases {
   /** Known only from the last snapshot. The stream reports their end only if it is asked to. */
   private final Set<LeaseId> unreported = new HashSet<>();
 
   private final Set<LeaseId> goneSinceSnapshot = new HashSet<>();
 
-  void beginDraft() {
+  public void beginDraft() {
     goneSinceSnapshot.clear();
   }
 
   /** Forgets everything, since the stream begins again with a base of its own. */
-  void clear() {
+  public void clear() {
     unreported.clear();
     goneSinceSnapshot.clear();
   }
 
-  void reported(LeaseId lease) {
+  public void reported(LeaseId lease) {
     unreported.remove(lease);
   }
 
-  Set<LeaseId> unreported() {
+  public Set<LeaseId> unreported() {
     return Set.copyOf(unreported);
   }
 
-  void goneDuringDraft(LeaseId lease) {
+  public void goneDuringDraft(LeaseId lease) {
     goneSinceSnapshot.add(lease);
   }
 
   /**
    * The leases that the log has reported, and those of the snapshot that are not known to be gone.
    */
-  List<LeaseState> merge(Map<LeaseId, LeaseState> logged, List<LeaseState> ofSnapshot) {
+  public List<LeaseState> merge(Map<LeaseId, LeaseState> logged, List<LeaseState> ofSnapshot) {
     Map<LeaseId, LeaseState> merged = new TreeMap<>(logged);
     merged.keySet().removeAll(unreported);
     unreported.retainAll(logged.keySet());

@@ -1,5 +1,7 @@
-package io.lodestone.repository;
+package io.lodestone.repository.storage;
 
+import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.LineageNotes;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * server does not honour it, only objects that never change are renewed, and the verdict warns.
  */
 @NullMarked
-final class LockRenewal {
+public final class LockRenewal {
   private static final Logger LOG = LoggerFactory.getLogger(LockRenewal.class);
 
   /** A recovery needs only the last notes of a series. */
@@ -53,7 +55,7 @@ final class LockRenewal {
   private final EntryLog log;
   private final ObjectStore store;
 
-  LockRenewal(EntryLog log) {
+  public LockRenewal(EntryLog log) {
     this.log = log;
     this.store = log.store();
   }
@@ -62,7 +64,7 @@ final class LockRenewal {
    * Renews nothing if the newest base has had its renewal. A failure is thrown. It is also
    * recorded, unless it is an outage: if that lasts, the verdict reports the renewal as overdue.
    */
-  void run() throws IOException {
+  public void run() throws IOException {
     if (!ReadAhead.isRemote(log)) {
       return;
     }
