@@ -9,6 +9,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.Succession;
@@ -23,6 +24,7 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.TaggedObject;
+import io.lodestone.restore.archive.SnapshotImport;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.S3Product;
@@ -36,6 +38,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,15 +60,14 @@ final class ObjectLockTest {
   @ValueSource(strings = {"s3", "minio"})
   void locksWhatRecoveryNeedsAsLongAsNewestBase(String client) throws Exception {
     Path key = Files.writeString(folder.resolve("ca.key"), "the key of the CA");
-    try (EtcdCluster etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
+    try (EtcdCluster etcd = startEtcd("etcd");
         EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().get(0)));
-        S3Server server =
-            S3Server.start(S3Product.MINIO, Files.createDirectory(folder.resolve("minio")));
+        S3Server server = startMinio();
         S3Client owner = client(server)) {
-      owner.createBucket(r -> r.bucket(BUCKET).objectLockEnabledForBucket(true));
+      createBucket(owner);
       String address =
           client.equals("s3")
-              ? "s3://" + BUCKET + "/prod?endpoint=" + server.endpoint()
+              ? address(server)
               : server.endpoint().replace("http", "minio") + "/" + BUCKET + "/prod?tls=false";
       long revision;
       List<String> needed;
@@ -130,6 +132,67 @@ final class ObjectLockTest {
     }
   }
 
+  @Test
+  void locksRootAndMarkAsLongAsImportedBase() throws Exception {
+    String file = folder.resolve("snapshot.db").toString();
+    try (EtcdCluster etcd = startEtcd("etcd")) {
+      etcd.etcdctl("put", "key", "value");
+      etcd.etcdctl("snapshot", "save", file);
+    }
+    try (S3Server server = startMinio();
+        S3Client owner = client(server)) {
+      createBucket(owner);
+      ObjectStore store = open(address(server), server);
+      try (Repository repository = Repository.openOrCreate(store, KEYSET)) {
+        repository.upgradeFormat();
+        List<String> needed = names(store);
+        lockNewVersions(owner);
+        SnapshotImport.of(List.of(file)).into(repository);
+        Lineage lineage = repository.lineages().get(0);
+        repository.mark(lineage, 2, Clock.systemUTC());
+
+        assertThat(deleteUnlockedVersions(owner)).isPositive();
+
+        assertThat(names(store)).contains("repository.json").containsAll(needed);
+        assertThat(repository.marks(lineage)).extracting(Mark::revision).containsExactly(2L);
+        assertThat(repository.verify((objects, bytes) -> {}).problems()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void repeatsFailedRenewalOfEndedLineage() throws Exception {
+    try (EtcdCluster oldEtcd = startEtcd("old");
+        EtcdCluster newEtcd = startEtcd("new");
+        EtcdConnection ended = EtcdConnection.open(ClientOptions.of(oldEtcd.endpoints().get(0)));
+        EtcdConnection next = EtcdConnection.open(ClientOptions.of(newEtcd.endpoints().get(0)));
+        S3Server server = startMinio();
+        S3Client owner = client(server)) {
+      createBucket(owner);
+      RestrictedStore store = new RestrictedStore(open(address(server), server));
+      try (Repository repository = Repository.openOrCreate(store, KEYSET)) {
+        FileSet replaced = new FileSet(Instant.EPOCH, List.of());
+        repository.fileSets().add("host", replaced);
+        lockNewVersions(owner);
+        store.deniesFiles = true;
+        snapshot(ended, repository).run();
+        Lineage lineage = repository.lineages().get(0);
+        assertThat(repository.verdict(lineage).has(BackupVerdict.Kind.LOCK_RENEWAL_FAILED))
+            .isTrue();
+
+        store.deniesFiles = false;
+        repository.fileSets().add("host", new FileSet(Instant.now(), List.of()));
+        repository.successions().recordMove(ended.clusterId(), next.clusterId(), 1, Instant.now());
+        snapshot(next, repository).run();
+        assertThat(deleteUnlockedVersions(owner)).isPositive();
+
+        assertThat(repository.fileSets().at("host", Instant.EPOCH)).contains(replaced);
+        assertThat(repository.verdict(lineage).has(BackupVerdict.Kind.LOCK_RENEWAL_FAILED))
+            .isFalse();
+      }
+    }
+  }
+
   /** Imitates a policy that forbids writing kept files. */
   private static final class RestrictedStore extends ForwardingStore {
     volatile boolean deniesFiles;
@@ -145,6 +208,22 @@ final class ObjectLockTest {
       }
       return super.replaceIfUnchanged(name, object);
     }
+  }
+
+  private EtcdCluster startEtcd(String name) throws IOException, InterruptedException {
+    return EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve(name)).start();
+  }
+
+  private S3Server startMinio() throws IOException, InterruptedException {
+    return S3Server.start(S3Product.MINIO, Files.createDirectory(folder.resolve("minio")));
+  }
+
+  private static void createBucket(S3Client owner) {
+    owner.createBucket(r -> r.bucket(BUCKET).objectLockEnabledForBucket(true));
+  }
+
+  private static String address(S3Server server) {
+    return "s3://" + BUCKET + "/prod?region=us-east-1&endpoint=" + server.endpoint();
   }
 
   private static List<String> names(ObjectStore store) throws IOException {

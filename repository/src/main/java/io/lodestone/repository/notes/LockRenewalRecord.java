@@ -13,8 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * How far the object locks of a lineage have been renewed. Immutable.
  *
  * @param baseSeq the base for which the last renewal has ended; 0 if none has
- * @param renewedUpTo the time of the last base whose renewal succeeded, or else of the first that
- *     was tried
+ * @param renewedUpTo the time of the last base whose renewal succeeded, or else of the oldest base
  * @param partial whether the objects that can change were left out, for lack of {@code If-Match}
  * @param failure why the last renewal failed
  */

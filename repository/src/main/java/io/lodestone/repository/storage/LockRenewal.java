@@ -1,17 +1,19 @@
 package io.lodestone.repository.storage;
 
-import io.lodestone.repository.OptionalWrites;
-import io.lodestone.repository.LineageNotes;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageNotes;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.lineage.SuccessionLog;
+import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LockRenewalRecord;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores again the older objects that a recovery from a lineage's newest base reads. A bucket's
  * default retention counts from the creation of each version, so they then stay locked as long as
- * that base. A base shares no parts with another, and its log is younger than it. Needs no keyset.
+ * that base. A base shares no parts with another, and its log and marks are younger than it. Needs
+ * no keyset.
  *
  * <p>Other processes may change these objects at any time, so each write has a condition. If the
  * server does not honour it, only objects that never change are renewed, and the verdict warns.
@@ -79,13 +82,36 @@ public final class LockRenewal {
         RecoveryPointIndex.read(log, any -> true).newest().map(RecoverableRange::base);
     if (base.isPresent() && last.filter(known -> known.hasRenewed(base.get())).isEmpty()) {
       renewAndRecord(base.get(), last);
+      OptionalWrites.tryWrite(
+          "new object locks for the previous lineage", LOG::warn, this::renewPredecessor);
     }
+  }
+
+  /** A lineage that has ended has no writer left to repeat a renewal that failed or never ran. */
+  private void renewPredecessor() throws IOException {
+    Origins origins = new Origins(log);
+    Optional<Lineage> predecessor =
+        origins
+            .recorded(Lineage.parse(log.names().lineage()).orElseThrow())
+            .flatMap(LineageOrigin::predecessor)
+            .flatMap(Lineage::parse);
+    if (predecessor.isPresent()) {
+      new LockRenewal(origins.log(predecessor.get())).run();
+    }
+  }
+
+  /** A copy or an import stores many bases before the lineage's first renewal. */
+  private Instant oldestBaseTime() throws IOException {
+    return RecoveryPointIndex.read(log).recoverable().stream()
+        .map(range -> range.base().state().at())
+        .reduce(Instant.MAX, Comparators::min);
   }
 
   private void renewAndRecord(EntryHeader base, Optional<LockRenewalRecord> last)
       throws IOException {
     Instant at = base.state().at();
-    Instant since = Comparators.min(last.map(LockRenewalRecord::renewedUpTo).orElse(at), at);
+    Instant since =
+        Comparators.min(last.isPresent() ? last.get().renewedUpTo() : oldestBaseTime(), at);
     if (last.isEmpty()) {
       new LockRenewalRecord(0, since, false, Optional.empty()).write(log);
     }

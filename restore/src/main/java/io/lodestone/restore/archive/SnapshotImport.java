@@ -2,6 +2,7 @@ package io.lodestone.restore.archive;
 
 import com.google.common.io.Closer;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -142,6 +143,10 @@ public final class SnapshotImport {
         done.add(result);
         listener.accept(result);
       }
+    }
+    // Also where nothing was added, so that a second run completes one that was interrupted.
+    for (Lineage lineage : done.stream().map(ImportReport.Snapshot::lineage).distinct().toList()) {
+      repository.renewLocks(lineage);
     }
     return done;
   }
