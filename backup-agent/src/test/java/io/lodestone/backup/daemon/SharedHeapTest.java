@@ -7,6 +7,7 @@ import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.backup.Backup;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.objects.ObjectStores;
@@ -93,6 +94,11 @@ final class SharedHeapTest {
         EtcdCluster stuck = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("a")).start();
         EtcdCluster healthy = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("b")).start();
         Repository copy = Repository.openOrCreate(ObjectStores.open(copyFolder.toString()))) {
+      // With an empty repository, the agent would ask the bucket before it has any task.
+      Backup.of(stuck.endpoints().get(0), folder.resolve("stuck").toString())
+          .spoolDirectory(folder.resolve("first"))
+          .snapshot()
+          .run();
       silent.setSoTimeout(120_000);
       String bucket =
           "{address: 's3://copy/prod?region=us-east-1&endpoint=http://127.0.0.1:%s', access-key-file: %s, secret-key-file: %<s}"
