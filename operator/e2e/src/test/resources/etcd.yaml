@@ -21,6 +21,8 @@ spec:
       containers:
         - name: etcd
           image: localhost/peers:test
+          # Without a request, a busy node starves etcd, and checking a password takes minutes.
+          resources: {requests: {cpu: 20m}}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
           command:
