@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Works out the leases of a {@link BaseDraft} at the end of the log. The log's leases are polled,
+ * Works out the leases of a {@code BaseDraft} at the end of the log. The log's leases are polled,
  * so a snapshot may have some that the log has not seen yet. Confined to the writer's thread.
  */
 @NullMarked
