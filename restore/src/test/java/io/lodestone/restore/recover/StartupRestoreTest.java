@@ -160,6 +160,12 @@ final class StartupRestoreTest {
         Files.write(snap, new byte[0]);
       }
     }
+    if (cluster.etcd.release().minor().compareTo("3.7") >= 0) {
+      // From 3.7, etcd takes the snapshot from its log, so there is nothing to repair.
+      assertThat(cluster.start(0).action()).isEqualTo(START);
+      assertThat(cluster.read(0).getCount()).isEqualTo(81);
+      return;
+    }
     cluster.etcd.member(0).start();
     assertThatThrownBy(cluster.etcd::awaitReady).hasMessageContaining("does not come up");
     assertRestored(81, "no intact Raft snapshot");

@@ -47,7 +47,7 @@ public final class MemberDataCheck {
 
   private static final Pattern NEWER_VERSION =
       Pattern.compile("(3\\.([89]|[1-9][0-9])|[4-9]\\.[0-9]+)\\.[0-9]+");
-  private static final Pattern READS_SNAP_FILES = Pattern.compile("3\\.[45]\\..*");
+  private static final Pattern READS_SNAP_FILES = Pattern.compile("3\\.[456]\\..*");
   private static final Pattern WAL_FILE = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal");
   private static final Set<String> MEMBER_FOLDERS = Set.of("snap", "wal", "wal.tmp");
   private static final long LARGEST_SNAP_FILE = 16 << 20;
