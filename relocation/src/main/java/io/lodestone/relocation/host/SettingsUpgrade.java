@@ -84,7 +84,8 @@ public final class SettingsUpgrade {
     if (FEATURES.containsKey(stable)) {
       spellings.add(Map.entry(GATES, FEATURES.get(stable) + "=" + value));
     }
-    for (String name : ImmutableSet.of(RENAMED.getOrDefault(stable, stable), flag)) {
+    String renamed = RENAMED.getOrDefault(stable, stable);
+    for (String name : ImmutableSet.of(renamed, flag.replace(stable, renamed), flag)) {
       spellings.add(Map.entry(name, value));
       if (value.matches("\\d+")) {
         spellings.add(Map.entry(name, value + "ns")); // A configuration file has no units.
