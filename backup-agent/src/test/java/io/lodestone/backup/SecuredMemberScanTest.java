@@ -51,8 +51,13 @@ final class SecuredMemberScanTest {
         assertThatThrownBy(backup(app, repository).untilCaughtUp()::run)
             .hasMessageContaining("permission denied");
         assertThatThrownBy(backup(app, repository)::run).hasMessageContaining("permission denied");
-        assertThatThrownBy(() -> MemberSurvey.of(app).requireStatusAccess(app))
-            .hasMessageContaining("permission denied");
+        if (EtcdRelease.of("3.5").minor().equals("3.5")) {
+          assertThatThrownBy(() -> MemberSurvey.of(app).requireStatusAccess(app))
+              .hasMessageContaining("permission denied");
+        } else {
+          // Newer releases report their status to every user.
+          MemberSurvey.of(app).requireStatusAccess(app);
+        }
       }
     }
   }

@@ -27,6 +27,10 @@ public record EtcdRelease(String version, Path bin) {
 
   private static final String USUAL = "3.5";
   private static final String EXPERIMENTAL = "--experimental-";
+  private static final Map<String, String> FEATURE_GATES =
+      Map.of(
+          "enable-lease-checkpoint", "LeaseCheckpoint",
+          "enable-lease-checkpoint-persist", "LeaseCheckpointPersist");
 
   /** By the folder of a release. Asking for a version starts a process. */
   private static final Map<Path, String> VERSIONS = new ConcurrentHashMap<>();
@@ -125,9 +129,13 @@ public record EtcdRelease(String version, Path bin) {
     if (!minor().equals("3.7") || !flag.startsWith(EXPERIMENTAL)) {
       return flag;
     }
-    return flag.equals(EXPERIMENTAL + "enable-lease-checkpoint")
-        ? "--feature-gates=LeaseCheckpoint=true"
-        : "--" + flag.substring(EXPERIMENTAL.length());
+    String stable = flag.substring(EXPERIMENTAL.length());
+    String[] nameAndValue = stable.split("=", 2);
+    String gate = FEATURE_GATES.get(nameAndValue[0]);
+    if (gate == null) {
+      return "--" + stable;
+    }
+    return "--feature-gates=" + gate + "=" + (nameAndValue.length == 2 ? nameAndValue[1] : "true");
   }
 
   private static String versionOf(Path bin) {

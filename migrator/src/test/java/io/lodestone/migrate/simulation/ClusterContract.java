@@ -44,6 +44,21 @@ abstract class ClusterContract {
   record Case(String name, Settings settings, Steps steps) {}
 
   static List<Case> cases() {
+    return casesWith(new Case("restart forgets hold", PLAIN, ClusterContract::restartForgetsHold));
+  }
+
+  /** The cases for a release of etcd. From 3.6, it persists checkpoints without any flag. */
+  static List<Case> cases(String minor) {
+    return minor.compareTo("3.6") < 0
+        ? cases()
+        : casesWith(
+            new Case(
+                "restart keeps hold without flags",
+                PLAIN,
+                ClusterContract::holdOutlastsRenewalAndRestart));
+  }
+
+  private static List<Case> casesWith(Case restartWithoutFlags) {
     return List.of(
         new Case("fence refuses changes", PLAIN, ClusterContract::fenceRefusesChanges),
         new Case("fence keeps expired lease", PLAIN, ClusterContract::fenceKeepsExpiredLease),
@@ -53,7 +68,7 @@ abstract class ClusterContract {
         new Case("renewal applies hold", PLAIN, ClusterContract::renewalAppliesHold),
         new Case("hold works behind fence", THREE, ClusterContract::holdWorksBehindFence),
         new Case("renewal ends hold", CHECKPOINTING, ClusterContract::renewalEndsHold),
-        new Case("restart forgets hold", PLAIN, ClusterContract::restartForgetsHold),
+        restartWithoutFlags,
         new Case("restart keeps hold", PERSISTING, ClusterContract::restartKeepsHold),
         new Case("stop refuses requests", PLAIN, ClusterContract::stopRefusesRequests),
         new Case("stall is no stop", PLAIN, ClusterContract::stallIsNoStop));
@@ -219,6 +234,15 @@ abstract class ClusterContract {
     etcd.renew(LONG);
     restart(etcd);
     assertThat(etcd.poll(LONG).isHeld()).isFalse();
+  }
+
+  private static void holdOutlastsRenewalAndRestart(ContractSubject etcd)
+      throws IOException, InterruptedException {
+    checkpointAndRestart(etcd);
+    etcd.renew(LONG);
+    restart(etcd);
+
+    assertThat(etcd.poll(LONG).isHeld()).isTrue();
   }
 
   private static void stopRefusesRequests(ContractSubject etcd)

@@ -35,9 +35,9 @@ final class StockEtcdContractTest extends ClusterContract {
   @TestFactory
   List<DynamicTest> meetsContract() {
     List<DynamicTest> tests = new ArrayList<>();
-    for (String minor : List.of("3.5", "3.4")) {
+    for (String minor : EtcdRelease.testedMinors()) {
       EtcdRelease release = EtcdRelease.of(minor);
-      for (Case one : cases()) {
+      for (Case one : cases(release.minor())) {
         Path own = folder.resolve("case" + tests.size());
         Future<?> run =
             threads.submit(
