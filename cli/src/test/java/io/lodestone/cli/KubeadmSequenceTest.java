@@ -9,6 +9,8 @@ import io.lodestone.testkit.Combinations;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -98,9 +100,13 @@ final class KubeadmSequenceTest {
 
   private void assertStatusListsAllLineages() throws Exception {
     List<String> lineages =
-        cp1.query("lodestone backup list --output json | grep -oE '[0-9a-f]{16}-[0-9]+' | sort -u")
-            .lines()
+        Pattern.compile("[0-9a-f]{16}-[0-9]+")
+            .matcher(cp1.run("lodestone backup list --output json"))
+            .results()
+            .map(MatchResult::group)
+            .distinct()
             .toList();
+    assertThat(lineages).hasSizeGreaterThan(1);
     assertThat(cp1.followGuide("lodestone status").lines())
         .filteredOn(line -> line.matches(" *(earlier backup|backup before the .* UTC): .*"))
         .hasSize(lineages.size() - 1);
