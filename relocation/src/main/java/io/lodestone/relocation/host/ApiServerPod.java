@@ -194,7 +194,7 @@ public final class ApiServerPod {
     }
   }
 
-  private Optional<String> whyNotReady() throws IOException {
+  private Optional<String> whyNotReady() throws IOException, InterruptedException {
     return POD.ownProcesses(machine).isEmpty()
         ? Optional.of("no process has the flags of its manifest")
         : server().probe();

@@ -22,6 +22,9 @@ import javax.net.ssl.HttpsURLConnection;
 public record ApiServer(Service service, Map<String, String> flags) {
   private static final int PROBE_TIMEOUT_MILLIS = 5000;
 
+  /** A starting server forbids requests, also the administrator's, until it has read its roles. */
+  private static final Duration RBAC_DELAY = Duration.ofSeconds(15);
+
   /** Returns the API server that depends on this member, if the machine has one. */
   public static Optional<ApiServer> of(Machine machine, Installation installation)
       throws IOException {
@@ -79,8 +82,25 @@ public record ApiServer(Service service, Map<String, String> flags) {
    * Returns why it is not ready. Like the kubelet's probe, this sends no credentials and verifies
    * no certificate.
    */
-  public Optional<String> probe() throws IOException {
+  public Optional<String> probe() throws IOException, InterruptedException {
     URL url = probeUrl();
+    Stopwatch waited = Stopwatch.createStarted();
+    try {
+      int code = statusOf(url);
+      while (code == 403 && waited.elapsed().compareTo(RBAC_DELAY) < 0) {
+        TimeUnit.MILLISECONDS.sleep(500);
+        code = statusOf(url);
+      }
+      // A server that refuses anonymous requests shows only that it serves.
+      return Set.of(200, 401, 403).contains(code)
+          ? Optional.empty()
+          : Optional.of(url + " returns " + code);
+    } catch (IOException e) {
+      return Optional.of(url + ": " + e.getMessage());
+    }
+  }
+
+  private static int statusOf(URL url) throws IOException {
     HttpsURLConnection https = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
     https.setSSLSocketFactory(
         TlsContexts.of(Optional.empty(), new InsecureTrustManager()).getSocketFactory());
@@ -88,13 +108,7 @@ public record ApiServer(Service service, Map<String, String> flags) {
     https.setConnectTimeout(PROBE_TIMEOUT_MILLIS);
     https.setReadTimeout(PROBE_TIMEOUT_MILLIS);
     try {
-      int code = https.getResponseCode();
-      // A server that refuses anonymous requests shows only that it serves.
-      return Set.of(200, 401, 403).contains(code)
-          ? Optional.empty()
-          : Optional.of(url + " returns " + code);
-    } catch (IOException e) {
-      return Optional.of(url + ": " + e.getMessage());
+      return https.getResponseCode();
     } finally {
       https.disconnect();
     }

@@ -79,6 +79,11 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
     for (StaticPod pod : pods) {
       move(machine.resolve(manifestOf(pod.program)), machine.resolve(pod.stoppedManifest()));
     }
+    awaitEnd(machine, pods);
+  }
+
+  private static void awaitEnd(Machine machine, List<StaticPod> pods)
+      throws IOException, InterruptedException {
     Stopwatch waited = Stopwatch.createStarted();
     for (StaticPod pod : Lists.reverse(pods)) {
       pod.awaitEnd(machine, waited);
@@ -148,6 +153,13 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
       throws IOException, InterruptedException {
     List<StaticPod> stopped =
         pods.stream().filter(pod -> Files.exists(machine.resolve(pod.stoppedManifest()))).toList();
+    // A kubelet that was restarting a container finishes that, even if the manifest has just gone.
+    // That process may have seen the old data, and is about to be stopped.
+    awaitEnd(
+        machine,
+        stopped.stream()
+            .filter(pod -> Files.notExists(machine.resolve(manifestOf(pod.program))))
+            .toList());
     for (StaticPod pod : stopped) {
       move(machine.resolve(pod.stoppedManifest()), machine.resolve(manifestOf(pod.program)));
     }
