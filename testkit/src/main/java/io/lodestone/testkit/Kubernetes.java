@@ -110,7 +110,6 @@ public final class Kubernetes implements AutoCloseable {
             "--tls-cert-file=" + identity.certificate(),
             "--tls-private-key-file=" + identity.key(),
             "--token-auth-file=" + tokens,
-            "--authorization-mode=AlwaysAllow",
             "--service-account-issuer=https://test",
             "--service-account-signing-key-file=" + identity.key(),
             "--service-account-key-file=" + identity.key(),
