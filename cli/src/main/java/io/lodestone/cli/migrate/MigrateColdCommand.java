@@ -14,11 +14,9 @@ import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.ColdMigration.Moved;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.restore.Restore;
-import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -87,7 +85,9 @@ public final class MigrateColdCommand implements Callable<Integer> {
       moved =
           new ColdMigration(
                   login.applyTo(destination.toClientOptions()), directory.path(), timeout, progress)
-              .run(restore.describe(), new RestoredSource(restore));
+              .run(
+                  restore.describe(),
+                  ColdMigration.Source.of(restore::openForNewCluster, restore::lastRaftIndex));
     }
     output.print(
         new Report()
@@ -96,17 +96,5 @@ public final class MigrateColdCommand implements Callable<Integer> {
             .fact("leases", moved.leases())
             .fact("provedMembers", moved.members()));
     return ExitCodes.DONE;
-  }
-
-  private record RestoredSource(Restore restore) implements ColdMigration.Source {
-    @Override
-    public RevisionStream open() throws IOException, InterruptedException {
-      return restore.openForNewCluster();
-    }
-
-    @Override
-    public OptionalLong lastRaftIndex() throws IOException {
-      return restore.lastRaftIndex();
-    }
   }
 }
