@@ -77,7 +77,7 @@ public final class Bench {
       String endpoint = source.member(0).endpoint();
       Path snapshot = folder.resolve("snapshot.db");
       String repository = "file:" + folder.resolve("repository");
-      source.etcdctl("snapshot", "save", snapshot.toString());
+      etcdctl(endpoint, "snapshot", "save", snapshot.toString());
       backUp(endpoint, repository);
       out.println(keys + " keys of 1 KiB, " + size(snapshot));
       if (wanted.contains("capture")) {
