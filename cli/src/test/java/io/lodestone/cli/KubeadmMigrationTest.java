@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Moves the stacked etcd of three control planes to its own machines, as the guide says. */
 @Tag("slow")
 @Tag("lab")
+@Tag("timed")
 @Isolated
 @EnabledIf("io.lodestone.cli.KubeadmLab#isPossible")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
