@@ -321,17 +321,12 @@ final class ClusterWorker {
   }
 
   /** If the repository was emptied, its copy still has the lineages from before. */
-  private void avoidNamesOfTheCopy(Repository repository, long clusterId) throws IOException {
+  private void avoidNamesOfTheCopy(Repository repository, long clusterId)
+      throws IOException, InterruptedException {
     if (plan.copyTo().isEmpty() || repository.newest(clusterId).isPresent()) {
       return;
     }
-    Optional<Lineage> copied = Optional.empty();
-    try (ObjectStore copy = door.openCopy()) {
-      copied = Repository.open(copy, plan.repository().cipher()).newest(clusterId);
-    } catch (IOException | LodestoneException e) {
-      // That is usual before the first copy, and must never keep a backup from beginning.
-      LOG.atDebug().setCause(e).log("cannot list the lineages of the second repository");
-    }
+    Optional<Lineage> copied = new CopyLookup(plan, door).newestLineage(clusterId);
     if (copied.isPresent()) {
       LOG.atWarn()
           .addKeyValue("cluster", plan.name())
