@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes stock etcd, and shows each change to the tracker at a time of the test's own. */
 @Tag("slow")
@@ -108,6 +110,46 @@ final class MassDeletionsTest {
 
     assertThat(found).singleElement().returns(intact, MassDeletion::before);
     assertThat(found.get(0).describe()).isEqualTo("30 of 30 shops.example.com were deleted");
+  }
+
+  @Test
+  void reportsOpenShiftNamespaceAcrossBothPrefixesButNotItsPods() {
+    put(0, List.of("/kubernetes.io/namespaces/shop"));
+    put(0, numbered("/kubernetes.io/secrets/shop/s", 2));
+    put(0, numbered("/openshift.io/routes/shop/r", 2));
+    put(0, numbered("/kubernetes.io/pods/shop/p", 200));
+    delete(present("/kubernetes.io/pods/"));
+    pass(Duration.ofSeconds(1));
+    assertThat(found).isEmpty();
+
+    long intact = revision;
+    put(0, List.of("/kubernetes.io/namespaces/shop")); // the mark of its deletion
+    delete(present("/openshift.io/routes/"));
+    delete(present("/kubernetes.io/secrets/"));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found.get(0).command("prod", new Lineage(10, 1)))
+        .startsWith("lodestone restore objects ns/shop --all --etcd-prefix /kubernetes.io/ --");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/kubernetes.io/secrets/, secrets, objects --all-namespaces --etcd-prefix /kubernetes.io/",
+    "/openshift.io/routes/, routes, --prefix=/openshift.io/routes/"
+  })
+  void reportsOpenShiftTypeFromBeforeItsObjectsWereMarked(
+      String prefix, String type, String arguments) {
+    put(0, numbered(prefix + "shop/object", 30));
+    long intact = revision;
+    put(0, present(prefix));
+
+    delete(present(prefix));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found.get(0).describe()).isEqualTo("30 of 30 " + type + " were deleted");
+    assertThat(found.get(0).command("prod", new Lineage(10, 1))).contains(arguments);
   }
 
   @Test

@@ -13,11 +13,27 @@ import java.util.Set;
  * Keys that are likely to be deleted together, and to be wanted back together. Immutable.
  *
  * @param name the prefix of the keys; for a namespace, its name
+ * @param etcdPrefix the {@code --etcd-prefix} of a type or a namespace; otherwise empty
  */
-public record KeyGroup(Kind kind, ByteString name) {
-  static final KeyGroup ALL = new KeyGroup(Kind.ALL, ByteString.EMPTY);
+public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
+  static final KeyGroup ALL = new KeyGroup(Kind.ALL, ByteString.EMPTY, "");
 
-  private static final String REGISTRY = "/registry/";
+  static final String REGISTRY = "/registry/";
+
+  /** Where OpenShift keeps its own kinds, such as routes. */
+  static final String OPENSHIFT_KINDS = "/openshift.io/";
+
+  /** Where OpenShift keeps the kinds of Kubernetes, including all namespaces. */
+  private static final String OPENSHIFT_REGISTRY = "/kubernetes.io/";
+
+  /**
+   * Fixed, and not learned from the API servers' leases: a replay that begins just before a
+   * deletion has seen none of those, and must still find the same incident as the agent.
+   */
+  private static final List<String> ETCD_PREFIXES =
+      List.of(REGISTRY, OPENSHIFT_REGISTRY, OPENSHIFT_KINDS);
+
+  private static final Set<String> TYPE_DIRECTORIES = Set.of("services", "oauth");
   private static final String NAMESPACES = "namespaces";
   private static final String DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
 
@@ -62,8 +78,9 @@ public record KeyGroup(Kind kind, ByteString name) {
   /** The groups of a key; none if its deletion does not count. */
   static List<KeyGroup> of(ByteString key) {
     String text = text(key);
-    if (text.startsWith(REGISTRY)) {
-      return ofKubernetes(text);
+    Optional<String> etcdPrefix = etcdPrefixOf(text);
+    if (etcdPrefix.isPresent()) {
+      return ofKubernetes(etcdPrefix.get(), text);
     }
     List<KeyGroup> groups = new ArrayList<>(List.of(ALL));
     int first = text.indexOf('/', 1);
@@ -77,52 +94,61 @@ public record KeyGroup(Kind kind, ByteString name) {
     return groups;
   }
 
-  private static List<KeyGroup> ofKubernetes(String key) {
-    String type = type(key);
+  private static Optional<String> etcdPrefixOf(String key) {
+    return ETCD_PREFIXES.stream().filter(key::startsWith).findFirst();
+  }
+
+  private static List<KeyGroup> ofKubernetes(String etcdPrefix, String key) {
+    String type = type(etcdPrefix, key);
     if (TRANSIENT.contains(type)) {
       return List.of();
     }
     List<KeyGroup> groups = new ArrayList<>(List.of(ALL));
-    groups.add(group(Kind.KUBERNETES_TYPE, REGISTRY + type + "/"));
-    String rest = key.substring(Math.min(key.length(), REGISTRY.length() + type.length() + 1));
-    if (type.equals(NAMESPACES)) {
-      groups.add(group(Kind.NAMESPACE, rest));
-    } else if (rest.contains("/")) {
-      groups.add(group(Kind.NAMESPACE, rest.substring(0, rest.indexOf('/'))));
+    String namespacePrefix = etcdPrefix;
+    if (etcdPrefix.equals(OPENSHIFT_KINDS)) {
+      // These keys are too few for ALL to notice the loss of all of them.
+      groups.add(group(Kind.PREFIX, etcdPrefix));
+      namespacePrefix = OPENSHIFT_REGISTRY;
+    }
+    groups.add(new KeyGroup(Kind.KUBERNETES_TYPE, bytes(etcdPrefix + type + "/"), etcdPrefix));
+    String rest = key.substring(Math.min(key.length(), etcdPrefix.length() + type.length() + 1));
+    int end = type.equals(NAMESPACES) ? rest.length() : rest.indexOf('/');
+    if (end >= 0) {
+      groups.add(new KeyGroup(Kind.NAMESPACE, bytes(rest.substring(0, end)), namespacePrefix));
     }
     return groups;
   }
 
-  /** A type has one segment, or two if the first is an API group or {@code services}. */
-  private static String type(String key) {
-    List<String> parts = Splitter.on('/').limit(3).splitToList(key.substring(REGISTRY.length()));
-    boolean grouped = parts.get(0).contains(".") || parts.get(0).equals("services");
+  /** A type has one segment, or two if the first is an API group or a directory of types. */
+  private static String type(String etcdPrefix, String key) {
+    List<String> parts = Splitter.on('/').limit(3).splitToList(key.substring(etcdPrefix.length()));
+    boolean grouped = parts.get(0).contains(".") || TYPE_DIRECTORIES.contains(parts.get(0));
     return grouped && parts.size() > 1 ? parts.get(0) + "/" + parts.get(1) : parts.get(0);
   }
 
   /** Whether Kubernetes marks the object of this key by an update before it deletes it. */
   static boolean isKubernetes(ByteString key) {
-    return text(key).startsWith(REGISTRY);
+    return etcdPrefixOf(text(key)).isPresent();
   }
 
   /** The key of the object with whose deletion Kubernetes deletes this group. */
   Optional<ByteString> owner() {
     String prefix = text(name);
     if (kind == Kind.NAMESPACE) {
-      return Optional.of(bytes(REGISTRY + NAMESPACES + "/" + prefix));
+      return Optional.of(bytes(etcdPrefix + NAMESPACES + "/" + prefix));
     }
     if (kind != Kind.KUBERNETES_TYPE) {
       return Optional.empty();
     }
-    List<String> type = Splitter.on('/').splitToList(type(prefix));
+    List<String> type = Splitter.on('/').splitToList(type(etcdPrefix, prefix));
     return type.size() < 2
         ? Optional.empty()
-        : Optional.of(bytes(REGISTRY + DEFINITIONS + "/" + type.get(1) + "." + type.get(0)));
+        : Optional.of(bytes(etcdPrefix + DEFINITIONS + "/" + type.get(1) + "." + type.get(0)));
   }
 
   /** For a type, its name as kubectl takes it, as in {@code certificates.cert-manager.io}. */
   String resource() {
-    String type = type(text(name));
+    String type = type(etcdPrefix, text(name));
     return switch (type) {
       case "services/specs" -> "services";
       case "controllers" -> "replicationcontrollers";
@@ -132,7 +158,7 @@ public record KeyGroup(Kind kind, ByteString name) {
   }
 
   private static KeyGroup group(Kind kind, String name) {
-    return new KeyGroup(kind, bytes(name));
+    return new KeyGroup(kind, bytes(name), "");
   }
 
   /** A character for each byte, so that any key survives the way back. */

@@ -46,17 +46,24 @@ public record MassDeletion(KeyGroup group, long before, long keys, long of, Byte
     String point =
         " --cluster " + ShellWords.quote(cluster) + " --lineage " + lineage + " --at " + before;
     String name = KeyText.of(group.name());
+    String restoreKeys = "lodestone restore keys " + ShellWords.quote("--prefix=" + name) + point;
+    String source =
+        group.etcdPrefix().equals(KeyGroup.REGISTRY)
+            ? point
+            : " --etcd-prefix " + group.etcdPrefix() + point;
     return switch (group.kind()) {
       case ALL -> "lodestone recover --replace-running" + point;
-      case PREFIX, DEEP_PREFIX ->
-          "lodestone restore keys " + ShellWords.quote("--prefix=" + name) + point;
+      case PREFIX, DEEP_PREFIX -> restoreKeys;
       case KUBERNETES_TYPE ->
-          "lodestone restore objects --all-namespaces"
-              + point
-              + " -- "
-              + ShellWords.quote(group.resource());
+          // A restore of objects cannot decode OpenShift's own kinds.
+          group.etcdPrefix().equals(KeyGroup.OPENSHIFT_KINDS)
+              ? restoreKeys
+              : "lodestone restore objects --all-namespaces"
+                  + source
+                  + " -- "
+                  + ShellWords.quote(group.resource());
       case NAMESPACE ->
-          "lodestone restore objects " + ShellWords.quote("ns/" + name) + " --all" + point;
+          "lodestone restore objects " + ShellWords.quote("ns/" + name) + " --all" + source;
     };
   }
 }
