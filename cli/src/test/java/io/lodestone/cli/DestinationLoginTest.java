@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.follow.RaftIndexes;
+import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.OldToken;
@@ -132,12 +133,7 @@ final class DestinationLoginTest {
   @ParameterizedTest
   @CsvSource({"--from-snapshot-file, last.db", "--from-member-dir, old/m1"})
   void refusesOldTokenAtOnceAfterColdMigration(String option, String path) throws Exception {
-    try (EtcdConnection old =
-        EtcdConnection.open(
-            ClientOptions.of(source.endpoints().get(0)).withUser("root", "secret"))) {
-      RaftIndexes.raiseAbove(old, 1_000, Duration.ofMinutes(2));
-    }
-    OldToken token = OldToken.from(source.endpoints().get(0), "root", "secret");
+    OldToken token = logInAboveMargin();
     source.etcdctl("--user=root:secret", "put", "last", "write");
     source.etcdctl("--user=root:secret", "snapshot", "save", folder.resolve("last.db").toString());
     source.member(0).close();
@@ -153,6 +149,40 @@ final class DestinationLoginTest {
 
     token.assertRefusedAt(destination.endpoints().get(0));
     assertThat(copiedValue()).contains("three");
+  }
+
+  @Test
+  void refusesOldTokenAtOnceAndWarnsAfterColdMigrationFromRepository() throws Exception {
+    String repository = "--repository=" + folder.resolve("repository");
+    String backup = "backup snapshot --user=root:secret --endpoints=" + source.endpoints().get(0);
+    Cli.run(Cli.words(backup, repository)).succeeded();
+    OldToken token = logInAboveMargin();
+    source.member(0).close();
+    String[] command =
+        Cli.words(
+            "migrate cold --to-user=root",
+            passwordFile,
+            repository,
+            "--endpoints=" + destination.endpoints().get(0),
+            "--dir=" + folder.resolve("cold"));
+
+    try (ChildProcess cold = Cli.start(folder.resolve("cold.log"), command)) {
+      assertThat(cold.waitFor(300)).as("%s", cold.output()).isZero();
+      assertThat(cold.output()).contains("above the estimate", "restart the clients");
+    }
+
+    token.assertRefusedAt(destination.endpoints().get(0));
+    assertThat(copiedValue()).contains("three");
+  }
+
+  /** Logs in at the source, at a Raft index that the destination's margin alone does not reach. */
+  private OldToken logInAboveMargin() throws InterruptedException {
+    try (EtcdConnection old =
+        EtcdConnection.open(
+            ClientOptions.of(source.endpoints().get(0)).withUser("root", "secret"))) {
+      RaftIndexes.raiseAbove(old, 1_000, Duration.ofMinutes(2));
+    }
+    return OldToken.from(source.endpoints().get(0), "root", "secret");
   }
 
   private String copiedValue() throws Exception {

@@ -196,14 +196,13 @@ public final class ColdMigration {
     }
     tracker.waitFor("the destination's Raft index to pass the source's");
     try {
-      OptionalLong index = source.lastRaftIndex();
-      if (index.isEmpty()) {
-        RaftIndexes.warnOfFailure("the source's Raft index is unknown");
-      } else {
-        // Each revision that is still to be loaded adds an entry.
-        RaftIndexes.raiseAbove(
-            destination, index.getAsLong() - (revision - destination.revision()), timeout);
+      OptionalLong recorded = source.lastRaftIndex();
+      long index = recorded.orElse(RaftIndexEstimate.atRevision(revision));
+      if (recorded.isEmpty()) {
+        RaftIndexes.warnOfEstimate(index);
       }
+      // Each revision that is still to be loaded adds an entry.
+      RaftIndexes.raiseAbove(destination, index - (revision - destination.revision()), timeout);
     } catch (IOException | LodestoneException e) {
       // A resumed run has a copy of the data, and must not need the source.
       Interrupts.throwIfInterrupted(e);

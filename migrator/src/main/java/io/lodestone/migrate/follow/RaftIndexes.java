@@ -149,6 +149,14 @@ public final class RaftIndexes {
     }
   }
 
+  /** Tells the operator that clients may need a restart, since {@code index} may be too low. */
+  public static void warnOfEstimate(long index) {
+    LOG.atWarn()
+        .addKeyValue("estimatedRaftIndex", index)
+        .addKeyValue("hint", HINT)
+        .log("the source's Raft index is unknown; clients may hang if it was above the estimate");
+  }
+
   static void warnOfFailure(LodestoneException failure) {
     warnOfFailure(String.valueOf(failure.getMessage()));
   }
