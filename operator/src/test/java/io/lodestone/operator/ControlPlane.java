@@ -39,17 +39,13 @@ final class ControlPlane implements AutoCloseable {
   ControlPlane(Path folder, String... moreControllers) throws Exception {
     this.folder = folder;
     etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
-    // The flag for authorization adds up if it is repeated, so a script replaces it.
-    Path withRbac =
-        Files.writeString(
-            folder.resolve("with-rbac"),
-            "#!/usr/bin/env bash\nexec '"
-                + Kubernetes.apiServers().get(0)
-                + "' \"${@/=AlwaysAllow/=RBAC}\"\n");
-    withRbac.toFile().setExecutable(true);
     try {
       kubernetes =
-          Kubernetes.start(folder.resolve("api"), etcd.endpoints().get(0), withRbac, List.of());
+          Kubernetes.start(
+              folder.resolve("api"),
+              etcd.endpoints().get(0),
+              Kubernetes.apiServers().get(0),
+              List.of("--authorization-mode=RBAC"));
     } catch (IOException e) {
       etcd.close();
       throw e;
