@@ -39,6 +39,8 @@ final class PatroniRestoreTest {
       awaitResult(former, "create table orders (id int)", "CREATE TABLE");
       current.start(endpoint);
       awaitResult(current, "select count(*) from orders", "0");
+      // A replica that is promoted before it streams forks the history, and former cannot follow.
+      awaitResult(former, "select state from pg_stat_replication", "streaming");
       Commands beforeFailover = backup.and(List.of("--at=" + markAndBackUp(etcd, backup)));
       former.stop();
       awaitResult(current, "insert into orders values (1)", "INSERT 0 1");
