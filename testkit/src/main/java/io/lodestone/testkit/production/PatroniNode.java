@@ -6,8 +6,14 @@ import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.ProgramFolders;
 import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -124,6 +130,32 @@ public final class PatroniNode implements AutoCloseable {
                 "--username=postgres",
                 "--command=" + statement))
         .strip();
+  }
+
+  /**
+   * Sends the request of {@code patronictl pause} or {@code resume}. It takes effect soon after.
+   */
+  public void setPaused(boolean paused) throws IOException, InterruptedException {
+    callApi("PATCH", "/config", "{\"pause\": " + (paused ? "true" : "null") + "}");
+  }
+
+  public boolean isPaused() throws IOException, InterruptedException {
+    return callApi("GET", "/patroni", "").contains("\"pause\": true");
+  }
+
+  @CanIgnoreReturnValue
+  private String callApi(String method, String path, String body)
+      throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(0) + path))
+            .method(method, BodyPublishers.ofString(body))
+            .timeout(Duration.ofSeconds(30))
+            .build();
+    var response = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+    if (response.statusCode() != 200) {
+      throw new IOException(response + ": " + response.body());
+    }
+    return response.body();
   }
 
   /** Patroni's and PostgreSQL's log of all runs. */
