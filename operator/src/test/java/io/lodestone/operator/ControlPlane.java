@@ -2,6 +2,8 @@ package io.lodestone.operator;
 
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.fabric8.kubernetes.client.Config;
 import io.lodestone.operator.access.WorkloadIdentity;
@@ -26,6 +28,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
+import org.slf4j.LoggerFactory;
 
 /**
  * An API server with RBAC and without a node, for the chart and its operator. No pod runs, so the
@@ -172,6 +175,8 @@ final class ControlPlane implements AutoCloseable {
     private OperatorProgram() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
+      // The tests read the log, which has only warnings by default.
+      ((Logger) LoggerFactory.getLogger("io.lodestone")).setLevel(Level.INFO);
       Path folder = Path.of(arguments[0]);
       Set<String> namespaces = Set.copyOf(List.of(arguments).subList(1, arguments.length));
       new LodestoneOperator(
