@@ -103,7 +103,7 @@ final class PatroniBehindProxyTest {
 
   /** Lets Patroni renew at the fenced source, and then switches while a renewal is under way. */
   private static String switchDuringRenewal(EtcdCluster source, HaProxy proxy) {
-    return "sleep 2; kill -STOP %1$s; sleep 1.5; %2$s; kill -CONT %1$s"
+    return "trap 'kill -CONT %1$s' EXIT; sleep 2; kill -STOP %1$s && sleep 1.5 && %2$s"
         .formatted(source.member(0).pid(), proxy.switchCommand());
   }
 
