@@ -17,9 +17,9 @@
     <module>core/concurrent</module>
     <module>core/json</module>
     <module>core/metrics</module>
-    <module>sandbox</module>
-    <module>testkit/s3proxy</module>
-    <module>testkit</module>
+    <module>dev/sandbox</module>
+    <module>dev/testkit/s3proxy</module>
+    <module>dev/testkit</module>
     <module>core/settings</module>
     <module>core/tls</module>
     <module>core/revisions</module>
@@ -33,25 +33,25 @@
     <module>store/mvcc</module>
     <module>store/server</module>
     <module>store/junit5</module>
-    <module>repository</module>
-    <module>kubernetes</module>
+    <module>core/repository</module>
+    <module>core/kubernetes</module>
     <module>store/conformance</module>
     <module>restore</module>
-    <module>ctl</module>
+    <module>apps/ctl</module>
     <module>migrator</module>
     <module>learner-replica</module>
-    <module>inspect</module>
+    <module>core/inspect</module>
     <module>backup-agent</module>
-    <module>relocation</module>
+    <module>migrator/relocation</module>
     <module>operator</module>
-    <module>console</module>
-    <module>proxy</module>
-    <module>packaging</module>
-    <module>cli</module>
+    <module>apps/console</module>
+    <module>apps/proxy</module>
+    <module>dev/packaging</module>
+    <module>apps/cli</module>
     <module>operator/e2e</module>
-    <module>bench</module>
-    <module>testkit/relocated/peers</module>
-    <module>testkit/relocated/workload</module>
+    <module>dev/bench</module>
+    <module>dev/testkit/relocated/peers</module>
+    <module>dev/testkit/relocated/workload</module>
   </modules>
 
   <properties>

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class KnownFaultsTest {
   private static final Path RECOVER = Path.of("src/main/java/io/lodestone/restore/recover");
   private static final Path REPOSITORY =
-      Path.of("../repository/src/main/java/io/lodestone/repository");
+      Path.of("../core/repository/src/main/java/io/lodestone/repository");
 
   @TempDir Path folder;
 

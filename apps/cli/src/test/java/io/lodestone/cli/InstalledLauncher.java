@@ -1,0 +1,36 @@
+package io.lodestone.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Installs the launcher and its profiles, with the classes of this test in place of its jars. */
+final class InstalledLauncher {
+  private InstalledLauncher() {}
+
+  /** Returns the launcher's path in {@code home}. */
+  static Path in(Path home) throws IOException {
+    Path installed = Files.createDirectories(home.resolve("lib").resolve("jvm"));
+    for (Path profile : profiles()) {
+      Files.copy(profile, installed.resolve(profile.getFileName()));
+    }
+    Files.copy(
+        Path.of("../../restore/src/main/resources/io/lodestone/restore/machine/start-guard"),
+        installed.resolveSibling("start-guard"));
+    Files.writeString(
+        home.resolve("classpath"), "-cp \"" + System.getProperty("java.class.path") + "\"");
+    return Files.copy(
+        Path.of("../..", "lodestone"),
+        home.resolve("lodestone"),
+        StandardCopyOption.COPY_ATTRIBUTES);
+  }
+
+  static List<Path> profiles() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("src", "main", "jvm"))) {
+      return files.toList();
+    }
+  }
+}
