@@ -35,6 +35,7 @@
     <module>store/junit5</module>
     <module>core/repository</module>
     <module>core/kubernetes</module>
+    <module>core/machines</module>
     <module>store/conformance</module>
     <module>restore</module>
     <module>apps/ctl</module>

@@ -22,6 +22,11 @@
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-machines</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-mvcc</artifactId>
       <version>${project.version}</version>
     </dependency>

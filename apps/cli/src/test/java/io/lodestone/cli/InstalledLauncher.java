@@ -18,7 +18,7 @@ final class InstalledLauncher {
       Files.copy(profile, installed.resolve(profile.getFileName()));
     }
     Files.copy(
-        Path.of("../../restore/src/main/resources/io/lodestone/restore/machine/start-guard"),
+        Path.of("../../core/machines/src/main/resources/io/lodestone/restore/machine/start-guard"),
         installed.resolveSibling("start-guard"));
     Files.writeString(
         home.resolve("classpath"), "-cp \"" + System.getProperty("java.class.path") + "\"");
