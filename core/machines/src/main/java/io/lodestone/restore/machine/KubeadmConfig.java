@@ -1,17 +1,17 @@
-package io.lodestone.relocation.host;
+package io.lodestone.restore.machine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
-import io.lodestone.restore.machine.Kubectl;
-import io.lodestone.restore.machine.Machine;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /** The ConfigMap from which kubeadm writes the manifests at an upgrade or a join. Immutable. */
+@NullMarked
 public final class KubeadmConfig {
   private static final String MAP = "configmap/kubeadm-config";
   private static final String NAMESPACE = "--namespace=kube-system";
@@ -22,7 +22,7 @@ public final class KubeadmConfig {
 
   private final Kubectl kubectl;
 
-  KubeadmConfig(Machine machine) {
+  public KubeadmConfig(Machine machine) {
     this.kubectl = new Kubectl(machine);
   }
 
@@ -37,18 +37,18 @@ public final class KubeadmConfig {
             - %s
             keyFile: %s"""
         .formatted(
-            flags.get(ApiServerPod.CA),
-            flags.get(ApiServerPod.CERTIFICATE),
-            Objects.requireNonNull(flags.get(ApiServerPod.SERVERS)).replace(",", "\n    - "),
-            flags.get(ApiServerPod.KEY));
+            flags.get("etcd-cafile"),
+            flags.get("etcd-certfile"),
+            Objects.requireNonNull(flags.get("etcd-servers")).replace(",", "\n    - "),
+            flags.get("etcd-keyfile"));
   }
 
-  String etcdSection() throws IOException, InterruptedException {
+  public String etcdSection() throws IOException, InterruptedException {
     return find(kubectl.get(MAP, NAMESPACE).path("data").path(DOCUMENT).asText()).group();
   }
 
   /** Fails if somebody else changes the ConfigMap at the same time. */
-  void setEtcdSection(String section) throws IOException, InterruptedException {
+  public void setEtcdSection(String section) throws IOException, InterruptedException {
     JsonNode map = kubectl.get(MAP, NAMESPACE);
     String patch =
         JsonMappers.plain()
