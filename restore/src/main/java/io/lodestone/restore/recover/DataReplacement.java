@@ -113,7 +113,7 @@ public final class DataReplacement {
   /**
    * Has the new data written beside the present ones, which stay in use.
    *
-   * @param user who gets the directory if it is lost
+   * @param user who gets the new data, and the directory if it is lost
    */
   void stage(Optional<String> user, MemberWriter writer) throws IOException, InterruptedException {
     if (progress().isBefore(Progress.STAGED)) {
@@ -122,7 +122,7 @@ public final class DataReplacement {
       }
       writer.writeTo(place(DataSwap::staged));
       for (DataSwap swap : swaps) {
-        swap.finishStaging();
+        swap.finishStaging(user);
       }
       record(Progress.STAGED);
     }

@@ -143,8 +143,13 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
     updateGuard();
   }
 
-  void finishStaging() throws IOException {
-    InPlaceDirectory.giveToOwner(directory, folder());
+  void finishStaging(Optional<String> user) throws IOException {
+    // After a kill, the folder may have its owner already, while the data were written again.
+    for (Path tree : List.of(staged(), folder())) {
+      if (Files.exists(tree)) {
+        FileOwners.giveToMember(tree, directory, dataIn(directory), user);
+      }
+    }
     DurableFiles.syncDirectory(folder());
     DurableFiles.syncDirectory(DurableFiles.parent(folder()));
   }

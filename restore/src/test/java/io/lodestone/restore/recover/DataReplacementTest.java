@@ -3,11 +3,15 @@ package io.lodestone.restore.recover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.restore.machine.FileOwners;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +78,31 @@ final class DataReplacementTest {
         .hasContent("old");
     assertThat(data.resolve(DataReplacement.oldData("second")).resolve("member/db"))
         .hasContent("new");
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void givesNewDataToOwnerOfOldMember() throws Exception {
+    FileOwners.setOwner(data.resolve("member"), "1001", Optional.of("1002"));
+
+    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "new"));
+
+    assertThat(Files.readAttributes(data.resolve("member/db"), "unix:uid,gid"))
+        .isEqualTo(Map.of("uid", 1001, "gid", 1002));
+    assertThat(Files.getAttribute(data, "unix:uid")).isEqualTo(0);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void givesDataAndPrivateDirectoryToConfiguredUser() throws Exception {
+    FileOwners.setOwner(data.resolve("member"), "1001", Optional.empty());
+    DataReplacement replacement = DataReplacement.ofEtcd(data, "first");
+
+    replacement.stage(Optional.of("1003"), staged -> write(staged.data(), "new"));
+    replacement.install();
+
+    assertThat(Files.getAttribute(data.resolve("member/db"), "unix:uid")).isEqualTo(1003);
+    assertThat(Files.getAttribute(data, "unix:uid")).isEqualTo(1003);
   }
 
   private static void write(Path directory, String content) throws IOException {

@@ -2,14 +2,20 @@ package io.lodestone.restore.machine;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Creates a member's missing data directory, and gives files to its user. */
 public final class FileOwners {
@@ -44,6 +50,53 @@ public final class FileOwners {
       }
       DurableFiles.publish(partial, directory);
     }
+  }
+
+  /**
+   * Gives new data to the member's user. If that is unknown or root, they get the owner of the old
+   * data, or else of the directory. Only root can do this; anybody else keeps the files.
+   *
+   * @param oldData the member's entries in the directory
+   */
+  public static void giveToMember(
+      Path tree, Path directory, List<Path> oldData, Optional<String> user) throws IOException {
+    if (!isOwnedByRoot(tree)) {
+      return;
+    }
+    Path model = directory;
+    for (Path entry : oldData) {
+      if (Files.exists(entry) && !isOwnedByRoot(entry)) {
+        model = entry;
+      }
+    }
+    InPlaceDirectory.giveToOwner(model, tree);
+    if (user.filter(name -> !name.matches("root|0")).isPresent()) {
+      giveToUser(tree, directory, user.get());
+    }
+  }
+
+  private static void giveToUser(Path tree, Path directory, String user) throws IOException {
+    UserPrincipal owner;
+    try {
+      owner = tree.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user);
+    } catch (UserPrincipalNotFoundException e) {
+      return; // A dynamic user exists only while its unit runs, and systemd gives it the files.
+    }
+    try (Stream<Path> paths = Files.walk(tree)) {
+      for (Path path : paths.toList()) {
+        Files.setOwner(path, owner);
+      }
+    }
+    // etcd must be able to write to its directory, which may be a fresh volume or another machine's
+    // disk.
+    if (!Files.getPosixFilePermissions(directory).contains(PosixFilePermission.GROUP_WRITE)) {
+      Files.setOwner(directory, owner);
+    }
+  }
+
+  private static boolean isOwnedByRoot(Path path) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+    return view != null && view.getOwner().getName().matches("root|0");
   }
 
   /** The member's user must get through them, whatever this program's umask is. */
