@@ -77,9 +77,7 @@ final class SecretReader {
       throw e;
     } catch (IOException e) {
       throw new LodestoneException(
-          "cannot read " + address + ": " + TextFile.reason(e),
-          "check the path and its permissions",
-          e);
+          "cannot read " + address + ": " + TextFile.reason(e), TextFile.hint(e), e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.lodestone.repository;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
@@ -231,10 +232,11 @@ public final class LineageResolver {
       warnings.accept(
           "using revision "
               + moment.revision()
-              + " of "
-              + moment.at().truncatedTo(ChronoUnit.SECONDS)
               + ", "
-              + moment.description());
+              + moment.description()
+              + " ("
+              + Quantities.age(moment.at(), clock.instant())
+              + ")");
       return repository.source(moment.lineage()).at(moment.revision());
     }
     target.time().ifPresent(time -> RecoveryTarget.requirePast(time, clock.instant()));

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +81,13 @@ public final class TextFile {
     return failure instanceof FileSystemException file
         ? FailureText.problemOf(file)
         : FailureText.reason(failure);
+  }
+
+  /** What to do about a file that cannot be read. */
+  public static String hint(IOException failure) {
+    return failure instanceof AccessDeniedException
+        ? "run this with sudo, or as the file's owner"
+        : "check the path and its permissions";
   }
 
   private static String decode(byte[] bytes, String shown) {

@@ -82,9 +82,7 @@ public final class YamlFile {
       return compose(TextFile.read(path));
     } catch (IOException e) {
       throw new InvalidConfigException(
-          "cannot read config file " + path + ": " + TextFile.reason(e),
-          "check the path and its permissions",
-          e);
+          "cannot read config file " + path + ": " + TextFile.reason(e), TextFile.hint(e), e);
     }
   }
 

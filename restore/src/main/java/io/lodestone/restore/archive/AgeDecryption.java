@@ -10,6 +10,7 @@ import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.TextFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -106,7 +107,7 @@ final class AgeDecryption {
       return new String(new ArmorInput(new ByteArrayInputStream(saved)).readAllBytes(), ISO_8859_1);
     } catch (IOException e) {
       throw new InvalidConfigException(
-          "cannot read the age identities in " + file, "check the path and its permissions", e);
+          "cannot read the age identities in " + file, TextFile.hint(e), e);
     }
   }
 

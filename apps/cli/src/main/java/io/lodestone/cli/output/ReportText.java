@@ -98,6 +98,7 @@ final class ReportText {
   String of(Map<String, Object> facts, Map<String, List<Map<String, Object>>> lists) {
     List<String> names =
         facts.keySet().stream()
+            .filter(name -> !(facts.get(name) instanceof Collection<?> items && items.isEmpty()))
             .sorted(Comparator.comparing(name -> !name.equals("verdict")))
             .toList();
     List<String> blocks = new ArrayList<>();

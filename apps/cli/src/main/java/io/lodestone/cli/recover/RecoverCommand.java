@@ -367,7 +367,7 @@ public final class RecoverCommand implements Callable<Integer> {
     Optional<HolderChanges> holders = recovery.holderChanges();
     holders.ifPresent(changes -> LeaseHolderReport.warn(changes, command.commandLine().getErr()));
     if (dryRun) {
-      Report report = describe(overview.plan(), point);
+      Report report = describe(overview.plan(), point).omitFromText("restoredRevision");
       holders.ifPresent(changes -> LeaseHolderReport.addTo(report, changes));
       output.print(report);
       return ExitCodes.DONE;
@@ -393,7 +393,8 @@ public final class RecoverCommand implements Callable<Integer> {
     display.undoPlan(undo);
     undo.replacement().map(recovery::controlPlaneAdvice).ifPresent(display::advise);
     if (dryRun) {
-      output.print(withRevision(describe(plan, plan.point()), undo));
+      output.print(
+          withRevision(describe(plan, plan.point()), undo).omitFromText("restoredRevision"));
       return ExitCodes.DONE;
     }
     if (!yes) {

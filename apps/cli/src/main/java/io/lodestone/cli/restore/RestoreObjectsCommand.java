@@ -83,7 +83,8 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
   @Option(
       names = "--kubeconfig",
       paramLabel = "FILE",
-      description = "the kubeconfig file; default: KUBECONFIG, or ~/.kube/config")
+      description =
+          "the kubeconfig file; default: KUBECONFIG, else ~/.kube/config, else this control plane's admin.conf")
   private Optional<Path> kubeconfigFile = Optional.empty();
 
   @Option(

@@ -23,6 +23,14 @@ import java.util.TreeSet;
  * has a name defines it. Immutable.
  */
 public final class Kubeconfig {
+  /** Those that kubeadm, k3s, RKE2 and k0s write for the administrator on a control plane. */
+  private static final List<String> ADMIN_FILES =
+      List.of(
+          "etc/kubernetes/admin.conf",
+          "etc/rancher/k3s/k3s.yaml",
+          "etc/rancher/rke2/rke2.yaml",
+          "var/lib/k0s/pki/admin.conf");
+
   private final String context;
   private final KubeconfigEntry cluster;
   private final KubeconfigEntry user;
@@ -35,8 +43,15 @@ public final class Kubeconfig {
     this.server = url("server", Set.of("https", "http")).toString().replaceFirst("/+$", "");
   }
 
-  /** The files that kubectl would read: those of {@code KUBECONFIG}, or {@code ~/.kube/config}. */
+  /**
+   * The files that kubectl would read: those of {@code KUBECONFIG}, or {@code ~/.kube/config}. If
+   * there is neither, as under sudo, it is this control plane's own kubeconfig.
+   */
   public static List<Path> defaultFiles(Map<String, String> environment) {
+    return defaultFiles(environment, Path.of("/"));
+  }
+
+  static List<Path> defaultFiles(Map<String, String> environment, Path root) {
     List<String> named =
         Splitter.on(File.pathSeparatorChar)
             .omitEmptyStrings()
@@ -47,6 +62,10 @@ public final class Kubeconfig {
                 environment.getOrDefault("HOME", System.getProperty("user.home")) + "/.kube/config")
             : named;
     List<Path> files = paths.stream().map(Path::of).filter(Files::exists).toList();
+    List<Path> admin = ADMIN_FILES.stream().map(root::resolve).filter(Files::isReadable).toList();
+    if (files.isEmpty() && named.isEmpty() && admin.size() == 1) {
+      return admin;
+    }
     if (files.isEmpty()) {
       throw new InvalidConfigException(
               "there is no kubeconfig at " + String.join(" or ", paths), "specify a kubeconfig")

@@ -63,7 +63,19 @@ final class KubeconfigTest {
     assertThatThrownBy(() -> read(CONFIG, Optional.of("staging")))
         .hasMessage("the kubeconfig has no context 'staging'");
     assertThatThrownBy(() -> read("", Optional.empty())).hasMessageContaining("no current-context");
-    assertThatThrownBy(() -> Kubeconfig.defaultFiles(Map.of("HOME", folder.toString())))
+    assertThatThrownBy(() -> Kubeconfig.defaultFiles(Map.of("HOME", folder.toString()), folder))
+        .hasMessageContaining("there is no kubeconfig");
+  }
+
+  @Test
+  void usesAdminFileOfControlPlaneUnlessAnotherIsNamed() throws Exception {
+    Path admin = Files.createDirectories(folder.resolve("etc/kubernetes")).resolve("admin.conf");
+    Files.writeString(admin, CONFIG);
+
+    assertThat(Kubeconfig.defaultFiles(Map.of("HOME", folder.toString()), folder))
+        .containsExactly(admin);
+    assertThatThrownBy(
+            () -> Kubeconfig.defaultFiles(Map.of("KUBECONFIG", folder + "/typo"), folder))
         .hasMessageContaining("there is no kubeconfig");
   }
 

@@ -75,9 +75,7 @@ public final class Keysets {
       return TextFile.read(file);
     } catch (IOException e) {
       throw new LodestoneException(
-          "cannot read the keyset " + file + ": " + TextFile.reason(e),
-          "check the path and its permissions",
-          e);
+          "cannot read the keyset " + file + ": " + TextFile.reason(e), TextFile.hint(e), e);
     }
   }
 
