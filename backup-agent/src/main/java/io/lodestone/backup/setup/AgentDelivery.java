@@ -1,6 +1,5 @@
 package io.lodestone.backup.setup;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.NamedCluster;
@@ -8,7 +7,6 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
-import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -17,19 +15,18 @@ import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.RemoteCalls;
 import io.lodestone.restore.machine.StaticPod;
 import io.lodestone.restore.machine.SystemdService;
-import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import io.lodestone.settings.YamlText;
+import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.io.Writer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +45,8 @@ import java.util.regex.Pattern;
  * Stateless.
  */
 public final class AgentDelivery {
-  /** Begins the receiver's line, since a login shell may print others. */
-  private static final String STARTED = "lodestone-agent/1 started on ";
+  private static final RemoteCalls<Receiver> PROTOCOL =
+      new RemoteCalls<>(Receiver.class, "lodestone-agent/2 ");
 
   private static final StaticPod API_SERVER = new StaticPod("kube-apiserver", List.of(), true);
 
@@ -58,48 +55,39 @@ public final class AgentDelivery {
    *
    * @param beside the content of the files beside the settings, by name
    */
-  private record Bundle(String path, String settings, Map<String, String> beside) {}
+  public record Bundle(String path, String settings, Map<String, String> beside) {
+    @Override
+    public String toString() {
+      return path;
+    }
+  }
+
+  /** The other machine. */
+  public interface Receiver extends Closeable {
+    /** Starts the agent, and returns the name that the machine has for itself. */
+    String install(Bundle bundle) throws IOException, InterruptedException;
+
+    @Override
+    default void close() throws IOException {}
+  }
 
   private AgentDelivery() {}
 
   /**
-   * Runs {@code command}, which calls {@link #receive} on {@code host}. Its errors go to ours.
-   * Returns the name that the machine has for itself.
+   * Runs {@code command}, which calls {@link #serve} on {@code host}. Returns the name that the
+   * machine has for itself.
    */
   public static String send(Path settings, String host, List<String> command)
       throws IOException, InterruptedException {
-    byte[] bundle = JsonMappers.plain().writeValueAsBytes(read(settings));
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    try {
-      try (OutputStream out = process.getOutputStream()) {
-        out.write(bundle);
-      } catch (IOException e) {
-        throw failure(
-            host, process.waitFor()); // A broken pipe: the command has ended, and has said why.
-      }
-      List<String> answers =
-          process
-              .inputReader(StandardCharsets.UTF_8)
-              .lines()
-              .filter(line -> line.startsWith(STARTED))
-              .toList();
-      if (process.waitFor() != 0 || answers.isEmpty()) {
-        throw failure(host, process.exitValue());
-      }
-      return answers.get(0).substring(STARTED.length());
-    } finally {
-      process.destroy();
+    Bundle bundle = read(settings);
+    try (Receiver receiver = PROTOCOL.connect(host, command)) {
+      return receiver.install(bundle);
     }
   }
 
-  private static LodestoneException failure(String host, int exitCode) {
-    String message = "the agent could not be set up on " + host + "; see the messages above";
-    int commandNotFound = 127;
-    return exitCode == commandNotFound
-        ? new LodestoneException(message, "install Lodestone there")
-            .remediedBy(RecoveryRemedy.COPY_PROGRAM)
-        : new LodestoneException(message, "fix the cause, then run the same command to resume");
+  /** Answers {@link #send} until the input ends. */
+  public static void serve(Receiver receiver, BufferedReader in, Writer out) throws IOException {
+    PROTOCOL.serve(receiver, in, out);
   }
 
   private static Bundle read(Path settings) throws IOException {
@@ -140,10 +128,8 @@ public final class AgentDelivery {
    *
    * @param installation which member, if the machine has several
    */
-  public static void receive(
-      Machine machine, Optional<String> installation, InputStream in, PrintWriter out)
+  public static void receive(Machine machine, Optional<String> installation, Bundle bundle)
       throws IOException, InterruptedException {
-    Bundle bundle = JsonMappers.plain().readValue(in, Bundle.class);
     Path settings = machine.resolve(bundle.path());
     AgentUnit unit = AgentUnit.of(machine, settings);
     boolean installed = Files.exists(settings) && machine.find(AgentUnit.PATH).isPresent();
@@ -174,7 +160,6 @@ public final class AgentDelivery {
     } else {
       unit.install();
     }
-    out.println(STARTED + machine.hostName());
   }
 
   private static List<NamedCluster> clusters(Path settings) {

@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.client.Endpoint;
-import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -109,14 +105,8 @@ final class AgentDeliveryTest {
   }
 
   private void deliver(String settings) throws Exception {
-    byte[] bundle =
-        JsonMappers.plain()
-            .writeValueAsBytes(Map.of("path", SETTINGS, "settings", settings, "beside", Map.of()));
     AgentDelivery.receive(
-        machine,
-        Optional.empty(),
-        new ByteArrayInputStream(bundle),
-        new PrintWriter(Writer.nullWriter()));
+        machine, Optional.empty(), new AgentDelivery.Bundle(SETTINGS, settings, Map.of()));
   }
 
   private List<Endpoint> delivered() {

@@ -12,7 +12,6 @@ import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.ForeignBackupException;
 import io.lodestone.repository.Lineage;
@@ -27,11 +26,8 @@ import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.CertificateAuthority.Identity;
-import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -228,22 +224,11 @@ final class AgentMoveTest {
           - name: kube-apiserver
             command: [kube-apiserver, '--etcd-servers=https://etcd1:2379', --etcd-cafile=/pki/ca.crt, --etcd-certfile=/pki/client.crt, --etcd-keyfile=/pki/client.key]
         """);
-    byte[] bundle =
-        JsonMappers.plain()
-            .writeValueAsBytes(
-                Map.of(
-                    "path",
-                    AgentFiles.SETTINGS,
-                    "settings",
-                    Files.readString(old.settings),
-                    "beside",
-                    Map.of()));
 
     AgentDelivery.receive(
         fresh.machine,
         Optional.empty(),
-        new ByteArrayInputStream(bundle),
-        new PrintWriter(Writer.nullWriter()));
+        new AgentDelivery.Bundle(AgentFiles.SETTINGS, Files.readString(old.settings), Map.of()));
 
     assertThat(fresh.settings)
         .content()

@@ -1,20 +1,20 @@
 package io.lodestone.relocation;
 
-import com.google.common.net.InetAddresses;
+import com.google.common.base.Splitter;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.migrate.PreflightCheck;
-import io.lodestone.relocation.host.Issuer;
 import io.lodestone.relocation.host.NewMember;
 import io.lodestone.relocation.host.OldMember;
+import io.lodestone.restore.machine.CertificateNames;
+import io.lodestone.restore.machine.Issuer;
 import io.lodestone.tls.PemFiles;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
  * The TLS files that a new member needs, and where they come from. Files that its machine has are
@@ -73,8 +73,12 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
     return checks;
   }
 
-  /** Returns the files that the machine lacks, in Base64, by name. */
-  Map<String, String> issue() throws IOException, InterruptedException {
+  /**
+   * Returns the files that the machine lacks, in Base64, by name.
+   *
+   * @param isUser whether the cluster has a user of this name
+   */
+  Map<String, String> issue(Predicate<String> isUser) throws IOException, InterruptedException {
     Map<String, String> files = new TreeMap<>(old.model().sharedFiles());
     files.keySet().removeAll(machine.state().files());
     for (Port port : Port.values()) {
@@ -87,14 +91,8 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
                         new LodestoneException(
                             "no old machine has the CA's key any more",
                             "put it back, and resume the migration"));
-        // Elsewhere the common name may be a user, or one that the peers insist on.
-        boolean renames =
-            old.model().kubeadm() && !old.model().settings().containsKey("peer-cert-allowed-cn");
         Issuer.Request request =
-            new Issuer.Request(
-                model,
-                renames ? Optional.of(target.name()) : Optional.empty(),
-                namesFor(port, model));
+            new Issuer.Request(model, commonName(model, isUser), namesFor(port, model));
         Issuer.Identity identity = hosts.ask(issuer, host -> host.issue(request));
         files.put(port.certificate(), encoded(identity.certificate()));
         files.put(port.key(), encoded(identity.key()));
@@ -112,12 +110,28 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
     return Optional.empty();
   }
 
-  /** Keeps the names that all old members share, such as a load balancer's. */
+  /** The old common name stays if it is a login, or if the peers insist on it. */
+  private Optional<String> commonName(String model, Predicate<String> isUser) {
+    CertificateNames names = namesIn(model);
+    return names
+        .commonNameMoved(old.model().hostName(), machine.hostName())
+        .or(() -> names.commonNameMoved(old.model().name(), target.name()))
+        .filter(any -> !old.model().settings().containsKey("peer-cert-allowed-cn"))
+        .filter(any -> names.commonName().filter(isUser).isEmpty());
+  }
+
+  /** Keeps the names that all old members share, such as a load balancer's, but not their own. */
   private List<String> namesFor(Port port, String model) throws IOException {
-    Set<String> names = new LinkedHashSet<>(namesIn(leaf(model)));
+    Set<String> names = new LinkedHashSet<>(namesIn(model).hosts());
     for (OldMember.Facts member : old.members().values()) {
-      names.retainAll(
-          namesIn(leaf(member.certificates().getOrDefault(port.flag("cert-file"), model))));
+      String certificate = member.certificates().getOrDefault(port.flag("cert-file"), model);
+      names.retainAll(namesIn(certificate).hostsExcept(ownHosts(member)));
+    }
+    for (String required :
+        values(old.model(), "peer-cert-allowed-hostname", "client-cert-allowed-hostname")) {
+      if (namesIn(model).covers(required)) {
+        names.add(required);
+      }
     }
     names.addAll(
         List.of(
@@ -129,30 +143,31 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
     return List.copyOf(names);
   }
 
-  private static boolean isValidFor(X509Certificate certificate, String host) throws IOException {
-    String name =
-        InetAddresses.isInetAddress(host) ? InetAddresses.forString(host).getHostAddress() : host;
-    return certificate.getNotAfter().toInstant().isAfter(Instant.now())
-        && namesIn(certificate).stream()
-            .anyMatch(
-                one ->
-                    one.equalsIgnoreCase(name)
-                        || one.equalsIgnoreCase(name.replaceFirst("^[^.]+", "*")));
+  /** An advertised client URL may be a load balancer's, so it does not count. */
+  private static List<String> ownHosts(OldMember.Facts member) {
+    Stream<String> inUrls =
+        values(member, "initial-advertise-peer-urls", "listen-peer-urls", "listen-client-urls")
+            .stream()
+            .map(URI::create)
+            .filter(url -> url.getHost() != null && !MemberSettings.isLocal(url))
+            .map(MemberSettings::hostOf);
+    return Stream.concat(Stream.of(member.hostName()), inUrls).toList();
   }
 
-  private static List<String> namesIn(X509Certificate certificate) throws IOException {
-    try {
-      return Stream.ofNullable(certificate.getSubjectAlternativeNames())
-          .flatMap(Collection::stream)
-          .filter(
-              name ->
-                  name.get(0).equals(GeneralName.dNSName)
-                      || name.get(0).equals(GeneralName.iPAddress))
-          .map(name -> name.get(1).toString())
-          .toList();
-    } catch (CertificateParsingException e) {
-      throw new IOException("cannot read the names of " + certificate.getSubjectX500Principal(), e);
-    }
+  private static List<String> values(OldMember.Facts member, String... flags) {
+    return Stream.of(flags)
+        .map(flag -> member.settings().getOrDefault(flag, ""))
+        .flatMap(Splitter.on(',').trimResults().omitEmptyStrings()::splitToStream)
+        .toList();
+  }
+
+  private static boolean isValidFor(X509Certificate certificate, String host) throws IOException {
+    return certificate.getNotAfter().toInstant().isAfter(Instant.now())
+        && new CertificateNames(certificate).covers(host);
+  }
+
+  private static CertificateNames namesIn(String pem) {
+    return new CertificateNames(leaf(pem));
   }
 
   private static X509Certificate leaf(String pem) {

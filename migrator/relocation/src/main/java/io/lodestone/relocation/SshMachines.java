@@ -2,6 +2,9 @@ package io.lodestone.relocation;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.AuthGrpc;
+import io.lodestone.api.etcdserverpb.AuthUserListRequest;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.MachineChange.Kind;
@@ -148,7 +151,8 @@ public final class SshMachines implements Machines {
       throws IOException, InterruptedException {
     OldMachines old = OldMachines.survey(layout, hosts);
     Map<String, String> files =
-        new MemberFiles(hosts, old, target, hosts.ask(target.host(), Host::newMachine)).issue();
+        new MemberFiles(hosts, old, target, hosts.ask(target.host(), Host::newMachine))
+            .issue(this::hasUser);
     hosts.run(
         target.host(),
         host -> {
@@ -263,5 +267,14 @@ public final class SshMachines implements Machines {
   @Override
   public void close() {
     hosts.close();
+  }
+
+  private boolean hasUser(String name) {
+    try (EtcdConnection cluster = EtcdConnection.open(layout.source())) {
+      return cluster
+          .read(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+          .getUsersList()
+          .contains(name);
+    }
   }
 }

@@ -97,8 +97,7 @@ record MemberSetup(
                 + ", which writes etcd's settings itself",
             "give the machine its old name and address");
       }
-      MappedFiles files =
-          MappedFiles.of(old.preview, old.request.files(), old.request.map(), scratch);
+      MappedFiles files = MappedFiles.of(old.preview, old.request.files(), old.request.map());
       return preview(
           old.request.with(files.files()), path -> old.replacesAll(), files.changedPaths());
     }

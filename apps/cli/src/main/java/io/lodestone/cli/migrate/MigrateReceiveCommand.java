@@ -3,7 +3,7 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.relocation.Hosts;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDelivery;
+import io.lodestone.restore.machine.MemberReceiver;
 import io.lodestone.restore.machine.MemberRetirement;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -41,23 +41,29 @@ public final class MigrateReceiveCommand implements Callable<Integer> {
 
   @Option(
       names = "--retire",
-      description = "instead, stop and disable an old member, for --source-hosts")
+      description =
+          "instead, stop and disable the member, unless the input lists one of its peer URLs")
   private boolean retire;
 
   @Option(names = "--serve", description = "instead, answer the calls of a migration by members")
   private boolean serve;
 
+  /** Earlier builds reject this option. Without it, they would misread the calls and hang. */
+  @Option(
+      names = "--calls",
+      description = "answer the calls of a migration to a new cluster; the default")
+  private boolean unusedCalls;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     if (serve) {
-      Hosts.serve(
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
-          command.commandLine().getOut());
+      Hosts.serve(in, command.commandLine().getOut());
     } else if (retire) {
-      MemberRetirement.retire(Machine.local(), installation, System.in);
+      MemberRetirement.retire(Machine.local(), installation, in.lines().toList());
     } else {
-      MemberDelivery.receive(
-          Machine.local(), installation, System.in, command.commandLine().getOut());
+      MemberReceiver.serve(Machine.local(), installation, in, command.commandLine().getOut());
     }
     return ExitCodes.DONE;
   }

@@ -157,26 +157,19 @@ final class StrategyOptions {
     return !sourceHosts.isEmpty();
   }
 
-  /** Copies this program to each machine that lacks it, when that is first needed. */
   Hosts connect(Duration timeout) {
-    return new Hosts(
-        host -> {
-          RemoteProgram program = programOn(host);
-          if (RemoteProgram.installedFolder().isPresent()) {
-            program =
-                program.withBuild(
-                    "lodestone " + BuildInfo.current(),
-                    step ->
-                        LOG.atInfo().addKeyValue("host", host).log("copying Lodestone to /opt"));
-          }
-          return program.command("migrate receive --serve");
-        },
-        timeout);
+    return new Hosts(host -> programOn(host).command("migrate receive --serve"), timeout);
   }
 
-  /** A migration outlives its terminal, so its connections must too. */
-  private RemoteProgram programOn(String host) {
-    return ssh.programOn(host).ignoringHangup();
+  /** Copies this program to a machine that lacks this build. */
+  private RemoteProgram programOn(String host) throws IOException, InterruptedException {
+    // A migration outlives its terminal, so its connections must too.
+    RemoteProgram program = ssh.programOn(host).ignoringHangup();
+    return RemoteProgram.installedFolder().isEmpty()
+        ? program
+        : program.withBuild(
+            "lodestone " + BuildInfo.current(),
+            step -> LOG.atInfo().addKeyValue("host", host).log("copying Lodestone to /opt"));
   }
 
   Layout findLayout(ClientOptions source, Hosts connections)
@@ -213,7 +206,7 @@ final class StrategyOptions {
             }
             for (String host : sourceHosts) {
               MemberRetirement.request(
-                  host, programOn(host).command("migrate receive --retire"), inUse);
+                  host, programOn(host).command("migrate receive --calls"), inUse);
             }
           });
     }
@@ -244,7 +237,7 @@ final class StrategyOptions {
           (member, directory) -> {
             String host = hosts.get(members.indexOf(member));
             MemberDelivery.send(
-                host, programOn(host).command("migrate receive"), member, directory);
+                host, programOn(host).command("migrate receive --calls"), member, directory);
           });
     }
   }

@@ -22,12 +22,12 @@ public final class RemoteProgramOptions {
   @Option(
       names = "--copy-program",
       description =
-          "with --hosts, first copy this Lodestone to /opt on the machines that lack it or have another build")
+          "with --hosts, also copy this Lodestone to /opt on the machines that have another build")
   private boolean copies;
 
   /**
    * Returns, by host, the command that runs this program there. Copies the program first if the
-   * user has asked for that.
+   * machine has none, or the user has asked for that.
    */
   public Map<String, List<String>> prepare(
       CommandSpec command, List<String> hosts, String arguments)
@@ -35,7 +35,7 @@ public final class RemoteProgramOptions {
     Map<String, List<String>> commands = new LinkedHashMap<>();
     for (String host : hosts) {
       RemoteProgram program = ssh.programOn(host);
-      if (copies) {
+      if (copies || needsFirstCopy(program)) {
         program =
             program.withBuild(
                 command.root().version()[0],
@@ -44,5 +44,11 @@ public final class RemoteProgramOptions {
       commands.put(program.host(), program.command(arguments));
     }
     return commands;
+  }
+
+  private boolean needsFirstCopy(RemoteProgram program) throws IOException, InterruptedException {
+    return !ssh.hasRemoteCommand()
+        && RemoteProgram.installedFolder().isPresent()
+        && !program.isInstalled();
   }
 }

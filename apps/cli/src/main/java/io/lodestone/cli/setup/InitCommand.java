@@ -188,9 +188,10 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (serve) {
-      AgentDelivery.receive(
-          Machine.local(), installation, System.in, command.commandLine().getOut());
-      installRepair(config.isPresent() ? repairUnit(config.get()) : Optional.empty());
+      AgentDelivery.serve(
+          this::receive,
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
+          command.commandLine().getOut());
       return ExitCodes.DONE;
     }
     if (plain && keyset.isPresent()) {
@@ -241,6 +242,12 @@ public final class InitCommand implements Callable<Integer> {
     }
     print(file, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
     return ExitCodes.DONE;
+  }
+
+  private String receive(AgentDelivery.Bundle bundle) throws IOException, InterruptedException {
+    AgentDelivery.receive(Machine.local(), installation, bundle);
+    installRepair(config.isPresent() ? repairUnit(config.get()) : Optional.empty());
+    return Machine.local().hostName();
   }
 
   private Optional<RepairUnit> repairUnit(Path file) throws IOException, InterruptedException {

@@ -33,6 +33,7 @@ public record Machine(Path root, String hostName, Optional<Path> preview) {
           "/usr/bin",
           "/sbin",
           "/bin",
+          "/opt/bin",
           "/opt/rke2/bin");
 
   /** What a program has printed, and its exit code. */

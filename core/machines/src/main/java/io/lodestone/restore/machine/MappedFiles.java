@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PrivateKey;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -34,19 +32,17 @@ public final class MappedFiles {
   private static final Pattern KUBELET_SERVING =
       Pattern.compile("/var/lib/kubelet/pki/kubelet(\\.crt|\\.key|-server-.*)");
 
+  private static final String KUBEADM_PKI = "/etc/kubernetes/pki/";
+
   private final Machine machine;
   private final List<KeptFile> kept;
   private final List<String> inUse;
   private final HostMap map;
-  private final KubeadmIssuer kubeadm;
 
-  /**
-   * In the order of writing. A key comes before its certificate, so a run that was killed between
-   * them issues both again.
-   */
+  /** In the order of writing. */
   private final Map<String, String> changed = new LinkedHashMap<>();
 
-  private MappedFiles(Machine machine, List<KeptFile> kept, HostMap map, Path scratch) {
+  private MappedFiles(Machine machine, List<KeptFile> kept, HostMap map) {
     this.machine = machine;
     this.inUse =
         kept.stream()
@@ -61,17 +57,16 @@ public final class MappedFiles {
                     inUse.contains(file.path()) || !KUBELET_SERVING.matcher(file.path()).matches())
             .toList();
     this.map = map;
-    this.kubeadm = new KubeadmIssuer(machine, map, scratch);
   }
 
   /**
-   * Changes nothing outside of {@code scratch}.
+   * Changes nothing.
    *
    * @param preview the machine with its kept files put back
    */
-  public static MappedFiles of(Machine preview, List<KeptFile> kept, HostMap map, Path scratch)
-      throws IOException, InterruptedException {
-    MappedFiles files = new MappedFiles(preview, kept, map, scratch);
+  public static MappedFiles of(Machine preview, List<KeptFile> kept, HostMap map)
+      throws IOException {
+    MappedFiles files = new MappedFiles(preview, kept, map);
     files.rewriteSettings();
     files.issueCertificates();
     files.renameKubelet();
@@ -137,73 +132,77 @@ public final class MappedFiles {
     }
   }
 
-  private void issueCertificates() throws IOException, InterruptedException {
+  private void issueCertificates() throws IOException {
     for (String path : inUse) {
       PemContents pem = PemContents.of(text(path), path);
-      Optional<MappedCertificate> certificate =
-          pem.leaf().map(leaf -> new MappedCertificate(leaf, map));
       // The kubelet discards the key of the CA that it makes for itself, and nobody trusts that CA.
       boolean madeByKubelet =
           KUBELET_SERVING.matcher(path).matches() && pem.leaf().flatMap(pem::issuerOf).isPresent();
-      if (certificate.isEmpty() || madeByKubelet || !certificate.get().lacksNewHost()) {
+      if (pem.leaf().isEmpty() || madeByKubelet) {
         continue;
       }
-      if (kubeadm.issues(path)) {
-        KubeadmIssuer.Issued issued = kubeadm.issue(path, certificate.get());
-        change(path.replaceFirst("crt$", "key"), issued.key());
-        change(path, issued.certificate());
-      } else {
-        change(
-            path,
-            FIRST_CERTIFICATE
-                .matcher(text(path))
-                .replaceFirst(
-                    certificate.get().issue(caKey(path, certificate.get()), Instant.now())));
+      CertificateNames old = new CertificateNames(pem.leaf().orElseThrow());
+      if (!old.hosts().containsAll(newHosts(old))) {
+        // kubeadm names etcd's certificates after the node. Elsewhere the name may be etcd's user.
+        Optional<String> commonName =
+            old.commonName().filter(any -> path.startsWith(KUBEADM_PKI)).map(map::newOf);
+        replaceCertificate(path, rename(path, old, commonName));
       }
     }
   }
 
-  private PrivateKey caKey(String path, MappedCertificate certificate) throws IOException {
-    PemContents all = PemContents.NONE;
-    List<String> unreadable = new ArrayList<>();
-    for (KeptFile file : kept) {
-      try {
-        all = all.and(PemContents.of(text(file.path()), file.path()));
-      } catch (LodestoneException e) {
-        unreadable.add("; " + e.getMessage());
-      }
-    }
-    String hosts = String.join(", ", certificate.newHosts());
-    return all.issuerOf(certificate.old())
-        .flatMap(all::keyOf)
-        .orElseThrow(
-            () ->
-                new LodestoneException(
-                    path
-                        + " must be issued again, but the key of its CA is not among the kept files"
-                        + String.join("", unreadable),
-                    "issue a certificate for "
-                        + hosts
-                        + ", and put it and its key in their places on "
-                        + machine.hostName()));
-  }
-
-  private void renameKubelet() throws IOException, InterruptedException {
+  private void renameKubelet() throws IOException {
     for (KubeletLogin login : KubeletLogin.of(machine)) {
       if (map.newOf(login.node()).equals(login.node())) {
         continue;
       }
-      KubeadmIssuer.Issued issued =
-          kubeadm.issueForKubelet(map.newOf(login.node()), login.certificate());
+      String path = login.file().orElse(KubeletLogin.KUBECONFIG);
+      String user = "system:node:" + HostMap.canonical(map.newOf(login.node()));
+      String renamed = rename(path, new CertificateNames(login.certificate()), Optional.of(user));
       if (login.file().isPresent()) {
-        change(login.file().get(), issued.certificate() + issued.key());
+        replaceCertificate(path, renamed);
       } else {
         change(
-            KubeletLogin.KUBECONFIG,
-            text(KubeletLogin.KUBECONFIG)
-                .replaceFirst("(?<=client-certificate-data:).*", " " + base64(issued.certificate()))
-                .replaceFirst("(?<=client-key-data:).*", " " + base64(issued.key())));
+            path,
+            text(path).replaceFirst("(?<=client-certificate-data:).*", " " + base64(renamed)));
       }
     }
+  }
+
+  private void replaceCertificate(String path, String certificate) throws IOException {
+    change(path, FIRST_CERTIFICATE.matcher(text(path)).replaceFirst(certificate));
+  }
+
+  private List<String> newHosts(CertificateNames old) throws IOException {
+    return old.hosts().stream().map(map::newOf).map(HostMap::canonical).distinct().toList();
+  }
+
+  private String rename(String path, CertificateNames old, Optional<String> commonName)
+      throws IOException {
+    PemContents all = PemContents.NONE;
+    List<String> unreadable = new ArrayList<>();
+    Stream<String> suppliedLater = Stream.of(KUBEADM_PKI + "ca.key", KUBEADM_PKI + "etcd/ca.key");
+    for (String file :
+        Stream.concat(kept.stream().map(KeptFile::path), suppliedLater).distinct().toList()) {
+      try {
+        all = all.and(PemContents.of(text(file), file));
+      } catch (LodestoneException e) {
+        unreadable.add("; " + e.getMessage());
+      }
+    }
+    Issuer issuer = new Issuer(all);
+    String model = PemContents.pem(List.of(old.certificate()));
+    List<String> hosts = newHosts(old);
+    if (!issuer.canRename(model)) {
+      throw new LodestoneException(
+          path
+              + " must be issued again, but the key of its CA is not among the kept files"
+              + String.join("", unreadable),
+          "issue a certificate for "
+              + (hosts.isEmpty() ? commonName.orElseThrow() : String.join(", ", hosts))
+              + ", and put it and its key in their places on "
+              + machine.hostName());
+    }
+    return issuer.rename(new Issuer.Request(model, commonName, hosts));
   }
 }

@@ -1,6 +1,8 @@
 package io.lodestone.restore.machine;
 
 import io.lodestone.tls.PemFiles;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 
 /** The certificates and private keys in some files. Immutable; prints without the keys. */
 public record PemContents(List<X509Certificate> certificates, List<PrivateKey> keys) {
@@ -28,6 +31,17 @@ public record PemContents(List<X509Certificate> certificates, List<PrivateKey> k
     return new PemContents(
         CERTIFICATE.matcher(text).find() ? PemFiles.certificates(text, origin) : List.of(),
         PLAIN_KEY.matcher(text).find() ? List.of(PemFiles.privateKey(text, origin)) : List.of());
+  }
+
+  /** Writes certificates or keys as PEM. */
+  public static String pem(List<?> objects) throws IOException {
+    StringWriter text = new StringWriter();
+    try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+      for (Object object : objects) {
+        writer.writeObject(object);
+      }
+    }
+    return text.toString();
   }
 
   public PemContents and(PemContents other) {

@@ -15,11 +15,17 @@ import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +38,17 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteCalls<T extends AutoCloseable> {
 
   private static final JsonMapper JSON = JsonMappers.withOptionalsAndTimes().build();
+
+  /** The replies to so many calls fit into a pipe, so neither side blocks the other. */
+  private static final int MAX_UNANSWERED = 16;
+
+  /**
+   * Marks a void method that returns before its reply arrives, so that bulk data do not wait for
+   * round trips. A later call throws its failure; an unmarked one does so before it is sent.
+   */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.METHOD)
+  public @interface Pipelined {}
 
   private record Call(String method, List<JsonNode> arguments) {}
 
@@ -77,15 +94,28 @@ public final class RemoteCalls<T extends AutoCloseable> {
 
   /** Starts a command that runs {@link #serve} on another machine. Its errors go to ours. */
   public T connect(String host, List<String> command) throws IOException {
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    return Reflection.newProxy(api, new Client(host, start(command)));
+  }
+
+  /** The same, but ends the command after a time, since ssh does not notice a dead machine. */
+  public T connect(String host, List<String> command, Duration limit) throws IOException {
+    Process process = start(command);
+    Future<?> unused =
+        Processes.onExit(process)
+            .completeOnTimeout(process, limit.toMillis(), TimeUnit.MILLISECONDS)
+            .thenAccept(late -> late.toHandle().destroy());
     return Reflection.newProxy(api, new Client(host, process));
+  }
+
+  private static Process start(List<String> command) throws IOException {
+    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
   private final class Client extends AbstractInvocationHandler {
     private final String host;
     private final Process process;
     private boolean hasAnswered;
+    private int unanswered;
 
     Client(String host, Process process) {
       this.host = host;
@@ -103,11 +133,15 @@ public final class RemoteCalls<T extends AutoCloseable> {
       Call call =
           new Call(
               method.getName(), Stream.of(arguments).<JsonNode>map(JSON::valueToTree).toList());
-      Reply reply = exchange(call).orElseThrow(this::ended);
-      hasAnswered = true;
-      if (reply.failure().isPresent()) {
-        throw reply.failure().get().on(host);
+      boolean pipelined = method.isAnnotationPresent(Pipelined.class);
+      while (unanswered > (pipelined ? MAX_UNANSWERED : 0)) {
+        Reply unused = awaitReply();
       }
+      submit(call);
+      if (pipelined) {
+        return null;
+      }
+      Reply reply = awaitReply();
       return method.getReturnType() == void.class
           ? null
           : JSON.treeToValue(
@@ -115,20 +149,30 @@ public final class RemoteCalls<T extends AutoCloseable> {
               JSON.constructType(method.getGenericReturnType()));
     }
 
-    private Optional<Reply> exchange(Call call) throws IOException {
+    private void submit(Call call) {
       try {
         send(process.outputWriter(StandardCharsets.UTF_8), call);
+        unanswered++;
       } catch (IOException e) {
-        return Optional.empty(); // a broken pipe: the command has ended, and has said why
+        throw ended(); // a broken pipe: the command has ended, and has said why
       }
-      return next(process.inputReader(StandardCharsets.UTF_8), Reply.class);
+    }
+
+    private Reply awaitReply() throws IOException {
+      Reply reply = nextReply(process.inputReader(StandardCharsets.UTF_8)).orElseThrow(this::ended);
+      unanswered--;
+      hasAnswered = true;
+      if (reply.failure().isPresent()) {
+        throw reply.failure().get().on(host);
+      }
+      return reply;
     }
 
     private LodestoneException ended() {
       Process ending =
           Processes.onExit(process).completeOnTimeout(process, 2, TimeUnit.SECONDS).join();
-      if (!hasAnswered && !ending.isAlive() && ending.exitValue() == RemoteProgram.SSH_FAILED) {
-        return new UnreachableHostsException(host);
+      if (!hasAnswered && !ending.isAlive()) {
+        RemoteProgram.requireLogin(host, ending.exitValue());
       }
       return new LodestoneException(
               "the connection to " + host + " was closed; see the messages above",
@@ -139,11 +183,18 @@ public final class RemoteCalls<T extends AutoCloseable> {
 
   /** Answers calls until the input ends. */
   public void serve(T host, BufferedReader in, Writer out) throws IOException {
-    for (Optional<Call> call = next(in, Call.class);
-        call.isPresent();
-        call = next(in, Call.class)) {
-      send(out, answer(host, call.get()));
+    for (String line = in.readLine(); line != null; line = in.readLine()) {
+      if (!line.startsWith(mark)) {
+        throw otherBuild();
+      }
+      send(out, answer(host, JSON.readValue(line.substring(mark.length()), Call.class)));
     }
+  }
+
+  private static LodestoneException otherBuild() {
+    return new LodestoneException(
+        "the calling machine runs a different build of Lodestone",
+        "install the same build on both machines, and run the command again");
   }
 
   private Reply answer(T host, Call call) throws IOException {
@@ -151,8 +202,7 @@ public final class RemoteCalls<T extends AutoCloseable> {
         Stream.of(api.getMethods())
             .filter(one -> one.getName().equals(call.method()))
             .findFirst()
-            .orElseThrow(
-                () -> new IOException("the other machine runs a different release of Lodestone"));
+            .orElseThrow(RemoteCalls::otherBuild);
     method.setAccessible(true); // The interface need not be public.
     Object[] arguments = new Object[method.getParameterCount()];
     for (int i = 0; i < arguments.length; i++) {
@@ -175,11 +225,11 @@ public final class RemoteCalls<T extends AutoCloseable> {
     out.flush();
   }
 
-  private <M> Optional<M> next(BufferedReader in, Class<M> type) throws IOException {
+  private Optional<Reply> nextReply(BufferedReader in) throws IOException {
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       int start = line.indexOf(mark);
       if (start >= 0) {
-        return Optional.of(JSON.readValue(line.substring(start + mark.length()), type));
+        return Optional.of(JSON.readValue(line.substring(start + mark.length()), Reply.class));
       }
     }
     return Optional.empty();

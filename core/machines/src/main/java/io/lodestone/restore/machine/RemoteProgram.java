@@ -27,7 +27,21 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
   /** Where the packages install it. Their class cache is valid only there. */
   private static final String HOME = "/opt/lodestone";
 
-  public static final int SSH_FAILED = 255;
+  private static final int SSH_FAILED = 255;
+  private static final int SUDO_REFUSED = 77;
+
+  /** The PATH of ssh or sudo may lack the folder of the link, and a read-only /usr has no link. */
+  private static final String FIND = "PATH=$PATH:/usr/local/bin:/opt/bin:" + HOME + "; command -v";
+
+  /** Runs its arguments as root. It is one line without backslashes, for any login shell. */
+  private static final String AS_ROOT =
+      String.join(
+          "; ",
+          "program=$(" + FIND + " \"$1\") || program=$1",
+          "shift",
+          "[ \"$(id -u)\" = 0 ] && exec \"$program\" \"$@\"",
+          "sudo -n -l >/dev/null || exit " + SUDO_REFUSED,
+          "exec sudo -n \"$program\" \"$@\"");
 
   /** Two shell commands that filter their standard input. */
   private record Compression(String pack, String unpack) {}
@@ -63,6 +77,29 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
    */
   public static Optional<Path> ownLauncher() {
     return Optional.ofNullable(System.getProperty("lodestone.launcher")).map(Path::of);
+  }
+
+  /** Finds the program in the usual places, and uses sudo unless the login is root. */
+  public static RemoteProgram on(String host, List<String> ssh) {
+    return new RemoteProgram(host, ssh, "sh -c " + ShellWords.quote(AS_ROOT) + " sh lodestone");
+  }
+
+  /** Fails if the exit code of a remote command shows that ssh or sudo has refused it. */
+  static void requireLogin(String host, int exitCode) {
+    if (exitCode == SSH_FAILED) {
+      throw new UnreachableHostsException(host);
+    }
+    if (exitCode == SUDO_REFUSED) {
+      throw new LodestoneException(
+          "the login on " + host + " is not root, and cannot use sudo without a password",
+          "log in as root, or give that user NOPASSWD in /etc/sudoers.d there");
+    }
+  }
+
+  /** Returns whether the machine has any build of Lodestone in the usual places. */
+  public boolean isInstalled() throws IOException, InterruptedException {
+    String test = FIND + " lodestone && echo installed";
+    return output(shell("sh -c " + ShellWords.quote(test))).contains("installed");
   }
 
   /** Returns the command that runs it with arguments that the remote shell splits. */
@@ -138,9 +175,7 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
     Process process = reporting(command).start();
     process.getOutputStream().close();
     List<String> lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
-    if (process.waitFor() == SSH_FAILED) {
-      throw new UnreachableHostsException(host);
-    }
+    requireLogin(host, process.waitFor());
     return lines;
   }
 

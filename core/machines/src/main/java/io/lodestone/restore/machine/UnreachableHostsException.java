@@ -9,7 +9,7 @@ public final class UnreachableHostsException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
   public UnreachableHostsException(String host) {
-    this(host, "check that ssh reaches it from here");
+    this(host, "check that ssh reaches it from here" + SshLogin.adviceUnderSudo());
   }
 
   private UnreachableHostsException(String hosts, String hint) {
@@ -18,7 +18,11 @@ public final class UnreachableHostsException extends LodestoneException {
 
   /** Returns the failure of a recovery, which can go on with the machines that were reached. */
   public static UnreachableHostsException inRecovery(List<String> lost, List<String> reached) {
-    String check = "check that ssh reaches " + (lost.size() == 1 ? "it" : "them") + " from here";
+    String check =
+        "check that ssh reaches "
+            + (lost.size() == 1 ? "it" : "them")
+            + " from here"
+            + SshLogin.adviceUnderSudo();
     if (reached.isEmpty()) {
       return new UnreachableHostsException(String.join(", ", lost), check);
     }

@@ -99,7 +99,7 @@ final class MappedFilesTest {
   /** Writes one changed file at a time and starts again, as if each run were killed. */
   private void mapWithInterruptions() throws Exception {
     for (int limit = 1; limit <= 3; limit++) {
-      MappedFiles mapped = MappedFiles.of(machine, kept, MAP, folder);
+      MappedFiles mapped = MappedFiles.of(machine, kept, MAP);
       for (KeptFile file :
           mapped.files().stream()
               .filter(one -> mapped.changedPaths().contains(one.path()))
@@ -108,7 +108,7 @@ final class MappedFilesTest {
         Files.write(machine.resolve(file.path()), file.content().orElseThrow().toByteArray());
       }
     }
-    assertThat(MappedFiles.of(machine, kept, MAP, folder).changedPaths()).isEmpty();
+    assertThat(MappedFiles.of(machine, kept, MAP).changedPaths()).isEmpty();
   }
 
   private PemContents read(String name) throws IOException {
@@ -148,7 +148,7 @@ final class MappedFilesTest {
   void namesCertificateToIssueIfKeyOfCaIsMissing() throws Exception {
     removeKubeadmAndKubelet();
     Files.delete(machine.resolve(PKI + "ca.key"));
-    assertThatThrownBy(() -> MappedFiles.of(machine, kept, MAP, folder))
+    assertThatThrownBy(() -> MappedFiles.of(machine, kept, MAP))
         .isInstanceOfSatisfying(
             LodestoneException.class,
             failure ->
@@ -179,7 +179,7 @@ final class MappedFilesTest {
         "/etc/flags.env",
         "FLAGS=--tls-cert-file=" + serving + " --authentication-config=/etc/oidc.yaml");
 
-    MappedFiles mapped = MappedFiles.of(machine, kept, MAP, folder);
+    MappedFiles mapped = MappedFiles.of(machine, kept, MAP);
 
     assertThat(mapped.files()).map(KeptFile::path).contains(serving);
     assertThat(mapped.changedPaths()).containsExactly(MANIFEST, PKI + "apiserver.crt");

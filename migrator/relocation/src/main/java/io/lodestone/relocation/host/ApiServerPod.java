@@ -8,6 +8,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.restore.machine.ApiServer;
 import io.lodestone.restore.machine.EtcdSettings;
+import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.StaticPod;
 import io.lodestone.revisions.files.DurableFiles;

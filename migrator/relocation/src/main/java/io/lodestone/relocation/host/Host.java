@@ -1,6 +1,7 @@
 package io.lodestone.relocation.host;
 
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.RemoteCalls;
 import java.io.Closeable;
 import java.io.IOException;

@@ -6,11 +6,11 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.setup.LocalCluster;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.restore.machine.CertificateDraft;
 import io.lodestone.restore.machine.FileOwners;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.PemContents;
 import io.lodestone.restore.machine.SystemdService;
 import io.lodestone.tls.PemFiles;
 import java.io.IOException;
@@ -125,7 +125,7 @@ public final class NewMember {
     for (String name : List.of("server", "peer")) {
       Path certificate = machine.resolve(PKI + name + ".crt");
       if (Files.exists(certificate) && Files.exists(machine.resolve(PKI + name + ".key"))) {
-        certificates.put(name + ".crt", CertificateDraft.pem(PemFiles.certificates(certificate)));
+        certificates.put(name + ".crt", PemContents.pem(PemFiles.certificates(certificate)));
       }
     }
     boolean enabled = machine.run(SYSTEMCTL, "is-enabled", "--", unit.unit()).exitCode() == 0;

@@ -4,11 +4,12 @@ import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.plan.V2Checks;
-import io.lodestone.restore.machine.CertificateDraft;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberRetirement;
+import io.lodestone.restore.machine.PemContents;
 import io.lodestone.restore.machine.RemoteProgram;
 import io.lodestone.restore.machine.StaticPod;
 import io.lodestone.restore.machine.SystemdService;
@@ -94,7 +95,7 @@ public final class OldMember {
       } else if (setting.getKey().matches("(peer-)?cert-file")) {
         certificates.put(
             setting.getKey(),
-            CertificateDraft.pem(PemFiles.certificates(finder.file(member, setting.getValue()))));
+            PemContents.pem(PemFiles.certificates(finder.file(member, setting.getValue()))));
       } else if (setting.getKey().equals("auth-token")) {
         for (MatchResult key : TOKEN_KEY.matcher(setting.getValue()).results().toList()) {
           shared.put("jwt." + key.group(1), encoded(finder.file(member, key.group(2))));
@@ -140,7 +141,8 @@ public final class OldMember {
   Issuer issuer() throws IOException, InterruptedException {
     InstallationFinder finder = new InstallationFinder(machine);
     Installation member = finder.find(Optional.empty());
-    return new Issuer(
+    return Issuer.on(
+        machine,
         Stream.of("trusted-ca-file", "peer-trusted-ca-file")
             .flatMap(flag -> finder.setting(member, flag).stream())
             .distinct()

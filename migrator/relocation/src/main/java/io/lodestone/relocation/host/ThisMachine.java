@@ -6,6 +6,7 @@ import io.lodestone.backup.setup.AgentMove;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.relocation.host.ApiServerPod.Answering;
 import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.KubeadmConfig;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.SystemdService;

@@ -2,6 +2,7 @@ package io.lodestone.relocation.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.PemContents;
 import io.lodestone.testkit.CertificateAuthority;
