@@ -12,7 +12,6 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.AgentUnit;
-import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.RemoteCalls;
@@ -224,8 +223,7 @@ public final class AgentDelivery {
   private static boolean usesExternalEtcd(Machine machine, Optional<String> installation)
       throws IOException, InterruptedException {
     return !API_SERVER.command(machine).isEmpty()
-        && new InstallationFinder(machine).findMemberOrControlPlane(installation).kind()
-            == Installation.Kind.EXTERNAL;
+        && !new InstallationFinder(machine).findMemberOrControlPlane(installation).hasMember();
   }
 
   /** Members may have come and gone since the sender's settings were written. */

@@ -1,7 +1,7 @@
 package io.lodestone.backup.setup;
 
 import io.lodestone.backup.config.NamedCluster;
-import io.lodestone.restore.machine.RepairUnit;
+import io.lodestone.restore.machine.StartHook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -17,14 +17,14 @@ public final class RepairService {
   /**
    * Also saves the variables that the repository needs, unless an agent's unit has them already.
    */
-  public static void install(RepairUnit unit, String cluster, Map<String, String> environment)
+  public static void install(StartHook hook, String cluster, Map<String, String> environment)
       throws IOException, InterruptedException {
     NamedCluster settings =
-        NamedCluster.read(unit.agent().settings(), Optional.of(cluster), environment);
-    if (Files.notExists(unit.agent().environmentFile())) {
+        NamedCluster.read(hook.agent().settings(), Optional.of(cluster), environment);
+    if (Files.notExists(hook.agent().environmentFile())) {
       List<String> unused =
-          ServiceEnvironment.save(unit.agent().environmentFile(), environment, settings.keyset());
+          ServiceEnvironment.save(hook.agent().environmentFile(), environment, settings.keyset());
     }
-    unit.install(cluster);
+    hook.install(cluster);
   }
 }

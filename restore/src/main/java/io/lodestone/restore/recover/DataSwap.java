@@ -51,7 +51,7 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
   static List<DataSwap> of(Machine machine, Installation installation, String aside) {
     Path directory = machine.resolve(installation.dataDirectory());
     DataSwap data =
-        installation.kind() == Installation.Kind.STORE
+        installation.platform().usesStoreFormat()
             ? ofAll(directory, aside)
             : ofEtcd(directory, aside);
     return installation

@@ -2,7 +2,6 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.recovery.RecoveryRecords;
-import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.recover.Journal.Stage;
 import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -182,7 +181,7 @@ final class EarlierPlans {
   private static boolean hasItsData(RecoveryHosts.Host host, RecoveryPlan plan)
       throws IOException, InterruptedException {
     Journal journal = host.journal().orElseThrow();
-    if (journal.installation().kind() == Installation.Kind.STORE && journal.underWay()) {
+    if (journal.installation().platform().usesStoreFormat() && journal.underWay()) {
       // A store that is not started yet does not show its revision.
       return host.status().swap() == DataReplacement.Progress.INSTALLED;
     }

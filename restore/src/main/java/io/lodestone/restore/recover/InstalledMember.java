@@ -14,6 +14,7 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.OpenFiles;
+import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -76,12 +77,7 @@ final class InstalledMember implements LocalMember {
 
   @Override
   public Optional<RecoveryHost.MemberData> inspect(DataPlace place) throws IOException {
-    if (installation().kind() == Installation.Kind.STORE) {
-      throw new LodestoneException(
-          "a store cannot be recovered from its own data",
-          "specify a backup, or start the surviving store with --force-new-cluster and add"
-              + " members");
-    }
+    installation().require(Operation.RECOVER_FROM_OWN_DATA);
     return new SurvivingMember(place).inspect();
   }
 
@@ -134,7 +130,7 @@ final class InstalledMember implements LocalMember {
   }
 
   private RestoreTarget target(DataPlace staged, RecoveryPlan plan, String name) {
-    if (installation().kind() == Installation.Kind.STORE) {
+    if (installation().platform().usesStoreFormat()) {
       return RestoreTarget.storeDirectory(
           staged.data(),
           storeFormat.orElseThrow(
@@ -162,7 +158,7 @@ final class InstalledMember implements LocalMember {
 
   @Override
   public void start() throws IOException, InterruptedException {
-    installation().member().start(machine);
+    installation().platform().start(machine, installation());
   }
 
   @Override

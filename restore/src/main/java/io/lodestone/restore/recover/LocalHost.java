@@ -322,10 +322,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   private void finishSwap() throws IOException {
-    Path name = inUse().data().resolve("name");
-    if (installation().kind().hasNameFile() && Files.notExists(name)) {
-      DurableFiles.replace(name, journal().member());
-    }
+    installation().platform().completeData(inUse().data(), journal().member());
     advance(Stage.STARTING);
   }
 

@@ -14,9 +14,9 @@ import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.ListenAddresses;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MappedFiles;
+import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.RenamedNode;
 import io.lodestone.restore.machine.SystemdService;
-import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,8 +78,9 @@ record MemberSetup(
       if (setup.replacesFiles() || found.changes.differing().isEmpty()) {
         return found;
       }
-      if (found.installation.kind().hasNameFile()) {
-        return preview(setup, bootstrapFiles(found.installation), List.of());
+      List<Path> tied = found.installation.platform().filesTiedToData(found.installation);
+      if (!tied.isEmpty()) {
+        return preview(setup, path -> tied.stream().anyMatch(Path.of(path)::startsWith), List.of());
       }
       if (hasPackageDefaults(found.installation)) {
         MemberSetup replaced = asKept(setup.replacingFiles());
@@ -89,14 +90,7 @@ record MemberSetup(
     }
 
     MemberSetup mapped(MemberSetup old) throws IOException, InterruptedException {
-      Installation.Kind kind = old.installation.kind();
-      if (kind.hasNameFile() || kind == Installation.Kind.K0S) {
-        throw new InvalidConfigException(
-            "names and addresses cannot be mapped for "
-                + kind
-                + ", which writes etcd's settings itself",
-            "give the machine its old name and address");
-      }
+      old.installation.require(Operation.MAP_HOSTS);
       MappedFiles files = MappedFiles.of(old.preview, old.request.files(), old.request.map());
       return preview(
           old.request.with(files.files()), path -> old.replacesAll(), files.changedPaths());
@@ -182,17 +176,8 @@ record MemberSetup(
     }
   }
 
-  /** k3s and RKE2 refuse to start if these differ from their copies in etcd and are newer. */
-  private static Predicate<String> bootstrapFiles(Installation installation) {
-    Path server = Path.of(installation.dataDirectory(), "../..").normalize();
-    return path ->
-        Stream.of("tls", "cred", "token").map(server::resolve).anyMatch(Path.of(path)::startsWith);
-  }
-
   private static boolean hasPackageDefaults(Installation installation) {
-    return installation.kind() == Installation.Kind.SYSTEMD
-        && installation.peerUrls().isEmpty()
-        && installation.access().endpoint().equals("http://localhost:2379");
+    return installation.platform().hasPackageDefaults(installation);
   }
 
   boolean replacesAll() {
@@ -235,8 +220,7 @@ record MemberSetup(
       node.get().inheritRole();
     }
     List<String> remarks = new ArrayList<>();
-    if ((installation.kind() == Installation.Kind.KUBEADM || !installation.hasMember())
-        && !installation.dependents().isEmpty()) {
+    if (installation.platform().hasNodeRole() && !installation.dependents().isEmpty()) {
       new ControlPlaneRole(machine, deleted, remarks::add).restore(timeout);
     }
     return remarks;

@@ -24,7 +24,7 @@ public record RecoveryOverview(
   }
 
   boolean recoversStores() {
-    return hosts.stream().anyMatch(host -> host.installation().kind() == Installation.Kind.STORE);
+    return hosts.stream().anyMatch(host -> host.installation().platform().usesStoreFormat());
   }
 
   /** Where the plan comes from. */

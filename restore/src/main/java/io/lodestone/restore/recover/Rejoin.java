@@ -8,6 +8,7 @@ import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.recover.RejoinJournal.Stage;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
@@ -223,13 +224,7 @@ public final class Rejoin implements AutoCloseable {
           "this machine has no member; its control plane uses " + installation.member().describe(),
           "run the rejoin on the machine of the lost member");
     }
-    if (installation.kind() != Installation.Kind.KUBEADM
-        && installation.kind() != Installation.Kind.SYSTEMD) {
-      throw new LodestoneException(
-          "a rejoin supports etcd under kubeadm or systemd, and this member's setup is "
-              + installation.kind(),
-          "remove the member, move its data away, and join it as you would a new one");
-    }
+    installation.require(Operation.REJOIN);
     if (installation.peerUrls().isEmpty()) {
       throw new LodestoneException(
           "the member's settings have no initial-advertise-peer-urls",

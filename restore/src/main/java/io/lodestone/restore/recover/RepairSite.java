@@ -46,7 +46,7 @@ final class RepairSite {
   }
 
   boolean isContainer() {
-    return installation.kind() == Installation.Kind.CONTAINER;
+    return installation.platform().hasOnlyDataVolume();
   }
 
   DataPlace place() {
@@ -69,12 +69,12 @@ final class RepairSite {
     return isContainer()
         ? place().data().resolve(DataSwap.PREFIX + "journal.json")
         : machine.resolve(
-            StateDirectory.PATH + "/repair-" + RepairUnit.unitOf(installation) + ".json");
+            StateDirectory.PATH + "/repair-" + installation.member().name() + ".json");
   }
 
   AdvisoryFile<StartHistory> starts() {
     String name =
-        isContainer() ? DataSwap.PREFIX + "starts" : "starts-" + RepairUnit.unitOf(installation);
+        isContainer() ? DataSwap.PREFIX + "starts" : "starts-" + installation.member().name();
     return new AdvisoryFile<>(journalFile().resolveSibling(name + ".json"), StartHistory.class);
   }
 
@@ -85,7 +85,7 @@ final class RepairSite {
             ? System.getProperty("java.io.tmpdir")
                 + "/lodestone-repair-"
                 + Integer.toHexString(installation.dataDirectory().hashCode())
-            : RepairUnit.RUNTIME_DIRECTORY + RepairUnit.unitOf(installation);
+            : RepairUnit.RUNTIME_DIRECTORY + installation.member().name();
     return new AdvisoryFile<>(machine.resolve(path + ".json"), Refusals.class);
   }
 
@@ -93,7 +93,7 @@ final class RepairSite {
   String logCommand() {
     return isContainer()
         ? "'kubectl logs --previous " + machine.hostName() + "' or 'docker logs'"
-        : "'journalctl -u " + RepairUnit.unitOf(installation) + "'";
+        : "'journalctl -u " + installation.member().name() + "'";
   }
 
   RecoveryRemedy rejoinRemedy() {

@@ -8,7 +8,7 @@ import io.lodestone.repository.OptionalWrites;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.RepairUnit;
+import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.restore.repair.RepairJournal;
@@ -78,7 +78,7 @@ public final class StartupRepair {
       throws IOException, InterruptedException {
     InstallationFinder finder = new InstallationFinder(machine);
     Installation found = finder.find(unit);
-    String unused = RepairUnit.unitOf(found);
+    found.require(Operation.AUTO_REPAIR);
     return of(new StartingEtcd(machine, finder, found));
   }
 

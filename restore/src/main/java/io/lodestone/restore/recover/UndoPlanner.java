@@ -6,7 +6,6 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RecordedMembers;
-import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.recover.EarlierPlans.Chosen;
 import io.lodestone.restore.recover.Journal.Stage;
 import io.lodestone.restore.recover.RecoveryHost.Survey;
@@ -198,8 +197,7 @@ final class UndoPlanner {
     if (isOvertaken(undone)) {
       throw new Obstacle("the cluster has been recovered again since");
     }
-    if (hosts.journals().stream()
-        .anyMatch(it -> it.installation().kind() == Installation.Kind.STORE)) {
+    if (hosts.journals().stream().anyMatch(it -> it.installation().platform().usesStoreFormat())) {
       throw new Obstacle("the revision of a store's own data cannot be raised");
     }
     SurvivorRecoverySource old = oldData(undone);

@@ -10,7 +10,6 @@ import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.StartGuard;
-import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.MemberLogin;
 import io.lodestone.restore.recover.RecoveryListener;
@@ -104,7 +103,7 @@ record RepairBeforeStart(
 
   /** A container has no agent that could deliver a report later. */
   private boolean isContainer() {
-    return machines.installation().equals(Optional.of(Installation.Kind.CONTAINER.toString()));
+    return machines.installation().equals(Optional.of("container"));
   }
 
   private interface Reporting {

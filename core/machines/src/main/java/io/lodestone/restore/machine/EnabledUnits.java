@@ -17,7 +17,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record EnabledUnits(Machine machine, Installation installation, Path folder) {
-  private static final String SYSTEMCTL = "systemctl";
 
   /**
    * Returns warnings about what was changed or is left to do. A unit that was running although it
@@ -42,25 +41,21 @@ public record EnabledUnits(Machine machine, Installation installation, Path fold
 
   private boolean tryEnable(SystemdService service) throws IOException, InterruptedException {
     DurableFiles.replace(PrivateFiles.createDirectories(folder).resolve(service.unit()), "");
-    return machine.run(SYSTEMCTL, "enable", "--", service.unit()).exitCode() == 0;
+    return new Systemctl(machine).attempt("enable", "--", service.unit()).exitCode() == 0;
   }
 
   /** Disables only the units that {@link #enable} has enabled. */
   public void undo() throws IOException, InterruptedException {
     for (SystemdService service : units()) {
       if (Files.exists(folder.resolve(service.unit())) && hasState(service, "enabled")) {
-        machine.run(SYSTEMCTL, "disable", "--", service.unit()).requireSuccess();
+        new Systemctl(machine).disable(service.unit());
       }
     }
   }
 
   private boolean hasState(SystemdService service, String state)
       throws IOException, InterruptedException {
-    return machine
-        .run(SYSTEMCTL, "is-enabled", "--", service.unit())
-        .output()
-        .lines()
-        .anyMatch(state::equals);
+    return new Systemctl(machine).hasFileState(service.unit(), state);
   }
 
   private List<SystemdService> units() {

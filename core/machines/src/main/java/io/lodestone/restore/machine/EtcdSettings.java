@@ -1,6 +1,7 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * The settings of an etcd process by the names of its flags. As for etcd, a configuration file
@@ -17,11 +17,13 @@ import java.util.function.UnaryOperator;
 public record EtcdSettings(Map<String, String> values) {
   private static final String PREFIX = "ETCD_";
 
-  static EtcdSettings of(
-      List<String> arguments,
-      Map<String, String> environment,
-      Machine machine,
-      UnaryOperator<String> onMachine) {
+  /** Returns the variables that etcd reads its settings from. */
+  static Map<String, String> ownVariables(Map<String, String> environment) {
+    return Maps.filterKeys(environment, name -> name.startsWith(PREFIX));
+  }
+
+  /** Reads flags and variables, but not the {@code config-file} that they may name. */
+  public static EtcdSettings of(List<String> arguments, Map<String, String> environment) {
     Map<String, String> values = new HashMap<>();
     environment.forEach(
         (name, value) -> {
@@ -31,8 +33,7 @@ public record EtcdSettings(Map<String, String> values) {
           }
         });
     values.putAll(flags(arguments).values());
-    String file = values.get("config-file");
-    return file == null ? new EtcdSettings(values) : ofFile(machine, onMachine.apply(file));
+    return new EtcdSettings(values);
   }
 
   /** Reads {@code --name=value}, {@code --name value} and {@code --name}, also with one dash. */
@@ -61,8 +62,11 @@ public record EtcdSettings(Map<String, String> values) {
                             + " is missing on "
                             + machine.hostName(),
                         "restore that file, or recover from a backup that includes the machine's files"));
+    return ofDocument(YamlNode.read(file));
+  }
+
+  static EtcdSettings ofDocument(YamlNode document) {
     Map<String, String> values = new HashMap<>();
-    YamlNode document = YamlNode.read(file);
     values.putAll(document.flagValues());
     values.putAll(document.get("client-transport-security").flagValues());
     document
@@ -72,13 +76,13 @@ public record EtcdSettings(Map<String, String> values) {
     return new EtcdSettings(values);
   }
 
-  Optional<String> get(String name) {
+  public Optional<String> get(String name) {
     return Optional.ofNullable(values.get(name))
         .map(String::strip)
         .filter(value -> !value.isEmpty());
   }
 
-  List<String> list(String name) {
+  public List<String> list(String name) {
     return Splitter.on(',').trimResults().omitEmptyStrings().splitToList(get(name).orElse(""));
   }
 }

@@ -89,7 +89,7 @@ public final class FileReferences {
   private static String onHost(YamlNode pod, String path) {
     return Path.of(
             pod.get("spec").get("containers").items().stream()
-                .flatMap(container -> InstallationFinder.mountedPath(pod, container, path).stream())
+                .flatMap(container -> StaticPodPlatform.mountedPath(pod, container, path).stream())
                 .findFirst()
                 .orElse(path))
         .normalize()

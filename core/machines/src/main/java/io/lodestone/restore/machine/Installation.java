@@ -1,6 +1,7 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.collect.Lists;
+import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,7 @@ public record Installation(
     dependents = List.copyOf(dependents);
   }
 
-  /** Who has set the member up. */
+  /** The name under which a {@link Platform} is stored and shown. */
   public enum Kind {
     KUBEADM,
     SYSTEMD,
@@ -46,11 +47,6 @@ public record Installation(
      * Only a control plane runs here. Its etcd is elsewhere, and its data directory stays empty.
      */
     EXTERNAL;
-
-    /** Whether the member's name is in a file {@code name} in its data directory. */
-    public boolean hasNameFile() {
-      return this == K3S || this == RKE2;
-    }
 
     @Override
     public String toString() {
@@ -68,7 +64,39 @@ public record Installation(
       Optional<String> caFile,
       Optional<String> certificateFile,
       Optional<String> keyFile,
-      boolean selfSigned) {}
+      boolean selfSigned) {
+    /**
+     * A distribution's member on loopback, with the files {@code client}.crt and {@code
+     * client}.key.
+     */
+    static ClientAccess onLoopback(String ca, String client) {
+      return new ClientAccess(
+          "https://127.0.0.1:2379",
+          Optional.of(ca),
+          Optional.of(client + ".crt"),
+          Optional.of(client + ".key"),
+          false);
+    }
+  }
+
+  public Platform platform() {
+    return Platforms.of(kind);
+  }
+
+  public boolean supports(Operation operation) {
+    return platform().stepsByHand(operation).isEmpty();
+  }
+
+  /** Fails with the steps by hand unless the platform supports this. */
+  public void require(Operation operation) {
+    if (!supports(operation)) {
+      throw refusal(operation);
+    }
+  }
+
+  LodestoneException refusal(Operation operation) {
+    return operation.refusal(kind, platform().stepsByHand(operation).orElseThrow());
+  }
 
   public boolean hasMember() {
     return kind != Kind.EXTERNAL;
@@ -99,9 +127,10 @@ public record Installation(
   /** Stops the dependents, then the member. */
   public void stop(Machine machine) throws IOException, InterruptedException {
     StaticPod.stopAll(machine, dependentPods());
-    for (Service service : Lists.reverse(services())) {
+    for (Service service : Lists.reverse(dependents)) {
       service.stop(machine);
     }
+    platform().stop(machine, this);
   }
 
   /** Starts the dependents, and waits this long for the API server if there is one. */

@@ -2,346 +2,234 @@ package io.lodestone.restore.machine;
 
 import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.restore.machine.Installation.ClientAccess;
-import io.lodestone.restore.machine.Installation.Kind;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
-/**
- * Finds the member that a machine is set up to run, from its files alone. Confined to one thread.
- */
+/** Asks all platforms for a machine's members, and chooses one. Confined to one thread. */
 public final class InstallationFinder {
-  private static final String ETCD = "etcd";
-  private static final String LOCAL_TLS = "https://127.0.0.1:2379";
-  private static final List<String> CONTROL_PLANE =
-      List.of("kube-apiserver", "kube-controller-manager", "kube-scheduler");
-
-  /** Not /var/lib/etcd, where a retired member's data must stay as they are. */
-  private static final String NO_DATA = "/var/lib/lodestone-recover/no-member";
+  private static final String STEPS_BY_HAND =
+      "stop etcd, move the folder 'member' out of its data directory, restore into that directory under the member's name, give the files to etcd's user, and start etcd";
 
   private final Machine machine;
-  private final Map<Service, EtcdSettings> settingsByService = new HashMap<>();
-  private final Map<Service, UnaryOperator<String>> pathsByService = new HashMap<>();
+  private final ClusterAddresses cluster;
+  private final Map<Service, MemberDescription> described = new HashMap<>();
+
+  /**
+   * The members of a machine.
+   *
+   * @param failures why the others could not be described, by their names
+   */
+  private record Members(
+      List<MemberDescription> described, Map<String, LodestoneException> failures) {}
 
   public InstallationFinder(Machine machine) {
+    this(machine, ClusterAddresses.of(List.of()));
+  }
+
+  private InstallationFinder(Machine machine, ClusterAddresses cluster) {
     this.machine = machine;
+    this.cluster = cluster;
   }
 
   /**
-   * Fails with a hint if there is no member, or several and none is named.
-   *
-   * @param named {@code kubeadm}, or the name of a systemd unit
+   * Returns a finder for the cluster with these client or peer URLs. It chooses that cluster's
+   * member, and refuses another one beside it. Without URLs, it chooses the one that is backed up.
    */
+  public InstallationFinder forCluster(Collection<String> urls) {
+    return new InstallationFinder(machine, ClusterAddresses.of(urls));
+  }
+
+  /**
+   * Fails with a hint if there is no member, or several and nothing says which.
+   *
+   * @param named a {@link MemberDescription#name}
+   */
+  public MemberDescription describe(Optional<String> named)
+      throws IOException, InterruptedException {
+    Optional<MemberDescription> member = choose(named);
+    if (member.isEmpty()) {
+      throw none(named);
+    }
+    return member.get();
+  }
+
+  /** As {@link #describe}. */
   public Installation find(Optional<String> named) throws IOException, InterruptedException {
-    return findMember(named).orElseThrow(() -> none(named));
+    return describe(named).installation();
   }
 
   /** As {@link #find}, but also accepts a machine whose control plane uses an external etcd. */
   public Installation findMemberOrControlPlane(Optional<String> named)
       throws IOException, InterruptedException {
-    Optional<Installation> member = findMember(named);
-    if (member.isPresent()) {
-      return member.get();
-    }
-    List<Service> services = controlPlane();
-    EtcdSettings flags =
-        new EtcdSettings(ApiServer.among(machine, services).map(ApiServer::flags).orElse(Map.of()));
-    List<String> endpoints = flags.list("etcd-servers");
-    if (!EtcdTopology.areExternal(endpoints)
-        || machine.find(StaticPod.manifestOf(ETCD)).isPresent()) {
+    Optional<MemberDescription> member = choose(named);
+    Optional<Installation> found =
+        member.isPresent()
+            ? member.map(MemberDescription::installation)
+            : ControlPlanePlatform.find(machine);
+    if (found.isEmpty()) {
       throw none(named);
     }
-    return new Installation(
-        Kind.EXTERNAL,
-        Optional.empty(),
-        List.of(),
-        NO_DATA,
-        Optional.empty(),
-        Optional.empty(),
-        new ClientAccess(
-            endpoints.get(0),
-            flags.get("etcd-cafile"),
-            flags.get("etcd-certfile"),
-            flags.get("etcd-keyfile"),
-            false),
-        new ExternalEtcd(endpoints),
-        services);
-  }
-
-  private Optional<Installation> findMember(Optional<String> named)
-      throws IOException, InterruptedException {
-    Map<String, Installation> found = new LinkedHashMap<>();
-    String kubeadm = Kind.KUBEADM.toString();
-    Optional<Path> manifest = machine.find(StaticPod.manifestOf(ETCD));
-    if (manifest.isPresent() && named.orElse(kubeadm).equals(kubeadm)) {
-      found.put(kubeadm, staticPod(YamlNode.read(manifest.get())));
-    }
-    for (String name :
-        named.isPresent() ? Set.of(UnitFile.withSuffix(named.get())) : UnitFile.names(machine)) {
-      Optional<UnitFile> unit = UnitFile.read(machine, name);
-      if (unit.isPresent()) {
-        ofUnit(unit.get()).ifPresent(installation -> found.put(name, installation));
-      }
-    }
-    if (found.size() > 1) {
-      throw several(found.keySet());
-    }
-    return found.values().stream().findFirst();
+    return found.get();
   }
 
   /** Returns the member that etcd's variables describe, which runs in another container. */
   public Installation inContainer(Map<String, String> variables)
       throws IOException, InterruptedException {
-    EtcdSettings settings =
-        EtcdSettings.of(List.of(), variables, machine, UnaryOperator.identity());
-    if (settings.get("data-dir").filter(path -> path.startsWith("/")).isEmpty()) {
-      throw new InvalidConfigException(
-          "ETCD_DATA_DIR is not set to an absolute path",
-          "give this container etcd's settings as ETCD_* variables");
+    return remember(InitContainerPlatform.fromVariables(machine, variables)).installation();
+  }
+
+  /** Returns all members that can be described, of any cluster. */
+  public List<MemberDescription> all() throws IOException, InterruptedException {
+    return scan(Optional.empty()).described();
+  }
+
+  /** Returns those of them that have one of the cluster's URLs. */
+  public List<MemberDescription> allInCluster() throws IOException, InterruptedException {
+    return all().stream().filter(cluster::includes).toList();
+  }
+
+  private Members scan(Optional<String> named) throws IOException, InterruptedException {
+    MachineScan scan = new MachineScan(machine, named);
+    Members members = new Members(new ArrayList<>(), new LinkedHashMap<>());
+    for (Platform platform : Platforms.all()) {
+      for (String name : platform.names(scan)) {
+        if (named.isEmpty()
+            || name.equals(named.get())
+            || name.equals(UnitFile.withSuffix(named.get()))) {
+          try {
+            members.described().add(remember(platform.describe(scan, name)));
+          } catch (LodestoneException e) {
+            members.failures().put(name, e);
+          }
+        }
+      }
     }
-    return member(
-        Kind.CONTAINER,
-        settings,
-        UnaryOperator.identity(),
-        Optional.empty(),
-        new ContainerService());
+    return members;
+  }
+
+  private MemberDescription remember(MemberDescription member) {
+    described.put(member.installation().member(), member);
+    return member;
+  }
+
+  private Optional<MemberDescription> choose(Optional<String> named)
+      throws IOException, InterruptedException {
+    Members members = scan(named);
+    List<MemberDescription> found = members.described();
+    // The member that cannot be described may be the one that is meant.
+    if (!members.failures().isEmpty() && found.stream().noneMatch(cluster::includes)) {
+      throw members.failures().values().iterator().next();
+    }
+    found = prefer(prefer(found, cluster::includes), cluster::sharesPortWith);
+    if (cluster.addresses().isEmpty() || found.stream().allMatch(cluster::includes)) {
+      found = prefer(found, member -> InstallationRecord.read(machine, member.name()).isPresent());
+    }
+    if (found.size() > 1) {
+      throw new InvalidConfigException(
+              machine.hostName()
+                  + " has several members: "
+                  + found.stream().map(MemberDescription::name).collect(Collectors.joining(", ")),
+              "choose one of them")
+          .remediedBy(RecoveryRemedy.NAME_INSTALLATION);
+    }
+    if (named.isPresent() && !found.isEmpty()) {
+      requireInCluster(found.get(0).installation());
+    }
+    return found.stream().findFirst();
+  }
+
+  private static List<MemberDescription> prefer(
+      List<MemberDescription> members, Predicate<MemberDescription> wanted) {
+    List<MemberDescription> matching = members.stream().filter(wanted).toList();
+    return matching.isEmpty() ? members : matching;
+  }
+
+  /** Fails with a hint if the cluster's member on this machine is another one than this. */
+  public void requireInCluster(Installation chosen) throws IOException, InterruptedException {
+    if (cluster.addresses().isEmpty()) {
+      return;
+    }
+    List<MemberDescription> members = allInCluster();
+    Optional<MemberDescription> own =
+        described.values().stream()
+            .filter(member -> member.installation().dataDirectory().equals(chosen.dataDirectory()))
+            .findFirst();
+    // One machine may also run several members of the same cluster.
+    if (own.isPresent()
+        && !cluster.includes(own.get())
+        && !members.isEmpty()
+        && members.stream().noneMatch(ClusterAddresses.initialOf(own.get())::includes)) {
+      throw new InvalidConfigException(
+          own.get().name()
+              + " belongs to another cluster; this cluster's member on "
+              + machine.hostName()
+              + " is "
+              + members.get(0).name(),
+          "choose "
+              + members.get(0).name()
+              + ", or use the settings and the backup of the cluster of "
+              + own.get().name());
+    }
+  }
+
+  /** Returns the description of a member; empty unless this finder has found it. */
+  public Optional<MemberDescription> descriptionOf(Installation found) {
+    return Optional.ofNullable(described.get(found.member()));
   }
 
   /** Returns whether a member that this finder has found would drop all others when it starts. */
   public boolean forcesNewCluster(Installation found) {
-    return setting(found, "force-new-cluster").stream()
-        .anyMatch(value -> value.matches("(?i)t|true|1|yes|on"));
+    return descriptionOf(found).filter(MemberDescription::forcesNewCluster).isPresent();
   }
 
   /** Returns the comma-separated values of a flag of a member that this finder has found. */
   public List<String> setting(Installation found, String flag) {
-    return settingsByService.getOrDefault(found.member(), new EtcdSettings(Map.of())).list(flag);
+    return descriptionOf(found).map(member -> member.settings().list(flag)).orElse(List.of());
   }
 
   /** Returns all flags of a member that this finder has found, except empty ones. */
   public Map<String, String> settings(Installation found) {
     return Maps.filterValues(
-        settingsByService.getOrDefault(found.member(), new EtcdSettings(Map.of())).values(),
+        descriptionOf(found).map(member -> member.settings().values()).orElse(Map.of()),
         value -> !value.isBlank());
   }
 
   /** Returns the file that such a member means by a path in its settings. */
   public Path file(Installation found, String path) {
     return machine.resolve(
-        pathsByService.getOrDefault(found.member(), UnaryOperator.identity()).apply(path));
+        descriptionOf(found).map(member -> member.paths().apply(path)).orElse(path));
   }
 
-  private LodestoneException none(Optional<String> named) {
+  private LodestoneException none(Optional<String> named) throws IOException {
+    Optional<UnitFile> unit = UnitFile.read(machine, UnitFile.withSuffix(named.orElse("etcd")));
+    if (unit.isPresent()) {
+      return new LodestoneException(
+              unit.get().name()
+                  + " on "
+                  + machine.hostName()
+                  + " runs "
+                  + unit.get().launch()
+                  + ", and no etcd member was seen running in it",
+              "if that is a wrapper, set up the backup as root while etcd runs. To restore without that: "
+                  + STEPS_BY_HAND)
+          .remediedBy(RecoveryRemedy.RESTORE_BY_HAND);
+    }
     return new LodestoneException(
             named.map(name -> name + " runs no etcd on ").orElse("no etcd is set up on ")
                 + machine.hostName(),
-            "on a fresh machine, install its programs first, and use a backup that includes its files. Supported setups are kubeadm's static pod, and systemd units that run etcd, k3s, rke2, k0s with embedded etcd, or a store. For any other, restore the data directory")
+            "on a fresh machine, install its programs first, and use a backup that includes its files. If etcd is started in a way that was not recognized: "
+                + STEPS_BY_HAND)
         .remediedBy(RecoveryRemedy.RESTORE_BY_HAND);
-  }
-
-  private LodestoneException several(Set<String> names) {
-    return new InvalidConfigException(
-            machine.hostName() + " has several members: " + String.join(", ", names),
-            "choose one of them")
-        .remediedBy(RecoveryRemedy.NAME_INSTALLATION);
-  }
-
-  private Installation staticPod(YamlNode pod) throws IOException, InterruptedException {
-    YamlNode container =
-        pod.get("spec").get("containers").items().stream()
-            .filter(one -> one.get("name").text().equals(ETCD))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new LodestoneException(
-                        StaticPod.manifestOf(ETCD) + " has no container named etcd",
-                        "regenerate it: kubeadm init phase etcd local"));
-    List<String> command =
-        Stream.of("command", "args")
-            .flatMap(field -> container.get(field).items().stream())
-            .map(YamlNode::text)
-            .toList();
-    Map<String, String> environment = new HashMap<>();
-    container
-        .get("env")
-        .items()
-        .forEach(one -> environment.put(one.get("name").text(), one.get("value").text()));
-    UnaryOperator<String> onHost = path -> hostPath(pod, container, path);
-    EtcdSettings settings = EtcdSettings.of(command, environment, machine, onHost);
-    List<String> arguments =
-        command.stream().filter(word -> word.startsWith("--data-dir=")).toList();
-    return member(
-        Kind.KUBEADM,
-        settings,
-        onHost,
-        Optional.empty(),
-        StaticPod.found(machine, ETCD, arguments));
-  }
-
-  /** Where the machine has a path of the container. */
-  private static String hostPath(YamlNode pod, YamlNode container, String path) {
-    return mountedPath(pod, container, path)
-        .orElseThrow(
-            () ->
-                new LodestoneException(
-                    path + " in " + StaticPod.manifestOf(ETCD) + " is not on a hostPath volume",
-                    "regenerate the manifest: kubeadm init phase etcd local"));
-  }
-
-  static Optional<String> mountedPath(YamlNode pod, YamlNode container, String path) {
-    Path inside = Path.of("/").resolve(path);
-    Map<String, String> volumes = new HashMap<>();
-    for (YamlNode volume : pod.get("spec").get("volumes").items()) {
-      volumes.put(volume.get("name").text(), volume.get("hostPath").get("path").text());
-    }
-    return container.get("volumeMounts").items().stream()
-        .filter(mount -> inside.startsWith(mount.get("mountPath").text()))
-        .max(Comparator.comparing(mount -> mount.get("mountPath").text().length()))
-        .map(
-            mount ->
-                Path.of(volumes.getOrDefault(mount.get("name").text(), ""))
-                    .resolve(Path.of(mount.get("mountPath").text()).relativize(inside)))
-        .filter(Path::isAbsolute)
-        .map(Path::toString);
-  }
-
-  private Optional<Installation> ofUnit(UnitFile unit) throws IOException, InterruptedException {
-    return Optional.ofNullable(
-        switch (unit.program() + (unit.program().equals(ETCD) ? "" : " " + unit.subcommand())) {
-          case ETCD -> plain(Kind.SYSTEMD, unit);
-          case "lodestone store" -> plain(Kind.STORE, unit);
-          case "k3s server" -> rancher(Kind.K3S, unit, Optional.empty());
-          case "rke2 server" -> rancher(Kind.RKE2, unit, Optional.of("rke2-killall.sh"));
-          case "k0s controller" ->
-              DistributionSettings.hasEmbeddedEtcd(machine, unit) ? k0s(unit) : null;
-          default -> null;
-        });
-  }
-
-  private Installation plain(Kind kind, UnitFile unit) throws IOException, InterruptedException {
-    UnaryOperator<String> absolute =
-        path -> Path.of(unit.workingDirectory()).resolve(path).toString();
-    EtcdSettings settings = EtcdSettings.of(unit.command(), unit.environment(), machine, absolute);
-    return member(
-        kind,
-        settings,
-        absolute,
-        unit.user(),
-        SystemdService.found(machine, unit.name(), Optional.empty()));
-  }
-
-  private Installation member(
-      Kind kind,
-      EtcdSettings settings,
-      UnaryOperator<String> onMachine,
-      Optional<String> user,
-      Service service)
-      throws IOException, InterruptedException {
-    settingsByService.put(service, settings);
-    pathsByService.put(service, onMachine);
-    String name = settings.get("name").orElse("default");
-    String data = onMachine.apply(settings.get("data-dir").orElse(name + ".etcd"));
-    List<String> peerUrls = settings.list("initial-advertise-peer-urls");
-    // The member's own certificate usually serves clients too, since etcd's gateway is one.
-    ClientAccess access =
-        new ClientAccess(
-            OwnClientUrl.among(settings.list("advertise-client-urls"), peerUrls),
-            settings.get("trusted-ca-file").map(onMachine),
-            settings.get("cert-file").map(onMachine),
-            settings.get("key-file").map(onMachine),
-            settings.get("auto-tls").filter("true"::equals).isPresent()
-                && settings.get("cert-file").isEmpty());
-    return new Installation(
-        kind,
-        Optional.of(name),
-        peerUrls,
-        data,
-        settings
-            .get("wal-dir")
-            .map(onMachine)
-            .filter(
-                wal -> kind != Kind.STORE && !Path.of(wal).equals(Path.of(data, "member", "wal"))),
-        user,
-        access,
-        service,
-        controlPlane());
-  }
-
-  private List<Service> controlPlane() throws IOException, InterruptedException {
-    List<Service> services = new ArrayList<>();
-    for (String program : CONTROL_PLANE) {
-      String unit = UnitFile.withSuffix(program);
-      if (machine.find(StaticPod.manifestOf(program)).isPresent()) {
-        services.add(StaticPod.found(machine, program, List.of()));
-      } else if (UnitFile.read(machine, unit).isPresent()) {
-        services.add(SystemdService.found(machine, unit, Optional.empty()));
-      }
-    }
-    return services;
-  }
-
-  /**
-   * k3s and RKE2 run the control plane themselves, and write etcd's configuration beside its data.
-   */
-  private Installation rancher(Kind kind, UnitFile unit, Optional<String> afterStop)
-      throws IOException, InterruptedException {
-    String server = DistributionSettings.dataDirectory(machine, unit) + "/server";
-    String data = server + "/db/etcd";
-    if (machine.find(server + "/db/state.db").isPresent() && machine.find(data).isEmpty()) {
-      throw new LodestoneException(
-          kind + " on " + machine.hostName() + " keeps its data in SQLite, not in etcd",
-          "recover a server that runs the embedded etcd");
-    }
-    EtcdSettings written =
-        machine.find(data + "/config").isPresent()
-            ? EtcdSettings.ofFile(machine, data + "/config")
-            : new EtcdSettings(Map.of());
-    String tls = server + "/tls/etcd/";
-    return new Installation(
-        kind,
-        machine.text(data + "/name").map(String::strip).or(() -> written.get("name")),
-        written.list("initial-advertise-peer-urls"),
-        data,
-        Optional.empty(),
-        Optional.empty(),
-        withCertificate(tls + "server-ca.crt", tls + "client"),
-        SystemdService.found(machine, unit.name(), afterStop),
-        List.of());
-  }
-
-  /** k0s names its member after the machine, and gives it the data directory when it starts. */
-  private Installation k0s(UnitFile unit) throws IOException, InterruptedException {
-    String home = DistributionSettings.dataDirectory(machine, unit);
-    return new Installation(
-        Kind.K0S,
-        Optional.of(machine.hostName()),
-        List.of(),
-        home + "/etcd",
-        Optional.empty(),
-        Optional.empty(),
-        withCertificate(home + "/pki/etcd/ca.crt", home + "/pki/apiserver-etcd-client"),
-        SystemdService.found(machine, unit.name(), Optional.empty()),
-        List.of());
-  }
-
-  private static ClientAccess withCertificate(String ca, String client) {
-    return new ClientAccess(
-        LOCAL_TLS,
-        Optional.of(ca),
-        Optional.of(client + ".crt"),
-        Optional.of(client + ".key"),
-        false);
   }
 }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record InstalledAgent(Machine machine, Path settings, Map<String, String> variables) {
-  private static final String SYSTEMCTL = "systemctl";
 
   /** Empty if the machine has no such unit. */
   public static Optional<InstalledAgent> find(Machine machine) throws IOException {
@@ -32,13 +31,12 @@ public record InstalledAgent(Machine machine, Path settings, Map<String, String>
 
   /** Returns whether the agent runs, or starts with the machine. */
   public boolean isInUse() throws IOException, InterruptedException {
-    return service().wanted()
-        || machine.run(SYSTEMCTL, "is-enabled", "--", AgentUnit.UNIT).exitCode() == 0;
+    return service().wanted() || new Systemctl(machine).isEnabled(AgentUnit.UNIT);
   }
 
   /** Makes the agent read its settings again, if it runs. */
   public void reload() throws IOException, InterruptedException {
-    machine.run(SYSTEMCTL, "try-reload-or-restart", "--", AgentUnit.UNIT).requireSuccess();
+    new Systemctl(machine).run("try-reload-or-restart", "--", AgentUnit.UNIT);
   }
 
   public void enableAndStart() throws IOException, InterruptedException {
@@ -47,7 +45,7 @@ public record InstalledAgent(Machine machine, Path settings, Map<String, String>
 
   /** Returns when the agent has flushed its changes, released its lease and ended. */
   public void disableAndStop() throws IOException, InterruptedException {
-    machine.run(SYSTEMCTL, "disable", "--", AgentUnit.UNIT).requireSuccess();
+    new Systemctl(machine).disable(AgentUnit.UNIT);
     service().stop(machine);
   }
 
@@ -55,7 +53,7 @@ public record InstalledAgent(Machine machine, Path settings, Map<String, String>
   public void remove() throws IOException, InterruptedException {
     disableAndStop();
     AgentUnit.deleteFiles(machine);
-    machine.run(SYSTEMCTL, "daemon-reload").requireSuccess();
+    new Systemctl(machine).reload();
   }
 
   private SystemdService service() throws IOException, InterruptedException {

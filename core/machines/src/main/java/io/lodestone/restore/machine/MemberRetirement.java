@@ -39,13 +39,6 @@ public final class MemberRetirement {
           "the member on " + machine.hostName() + " belongs to the new cluster",
           "list only the hosts of the old members");
     }
-    if (installation.kind() != Installation.Kind.SYSTEMD
-        || !(installation.member() instanceof SystemdService service)) {
-      throw new LodestoneException(
-          "the member on " + machine.hostName() + " is not a systemd unit that runs etcd",
-          "stop the old members with a retire command");
-    }
-    machine.run("systemctl", "disable", "--", service.unit()).requireSuccess();
-    service.stop(machine);
+    installation.platform().retire(machine, installation);
   }
 }

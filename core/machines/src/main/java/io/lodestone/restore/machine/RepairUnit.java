@@ -1,7 +1,6 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.io.Resources;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param agent has the program and the settings to use
  */
-public record RepairUnit(AgentUnit agent, String etcdUnit) {
+public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook {
   /** Holds what a repair remembers until the next boot. */
   public static final String RUNTIME_DIRECTORY = "/run/lodestone-repair/";
 
@@ -30,30 +30,38 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) {
   public static RepairUnit of(AgentUnit agent, Optional<String> installation)
       throws IOException, InterruptedException {
     Installation found = new InstallationFinder(agent.machine()).find(installation);
-    String unit = unitOf(found);
+    found.platform().startHook(agent, found).requireInstallable();
+    return new RepairUnit(agent, found.member().name());
+  }
+
+  @Override
+  public void requireInstallable() throws IOException, InterruptedException {
+    Installation found = new InstallationFinder(agent.machine()).find(Optional.of(etcdUnit));
     if (!Files.isWritable(agent.machine().resolve(FOLDER))) {
-      throw new InvalidConfigException("only root can change " + unit, "run this as root");
+      throw new InvalidConfigException("only root can change " + etcdUnit, "run this as root");
     }
     if (agent.machine().find(found.dataDirectory() + "/member").isEmpty()) {
       throw new InvalidConfigException(
-          unit + " has no data in " + found.dataDirectory(),
+          etcdUnit + " has no data in " + found.dataDirectory(),
           "start it first; a unit that sees other paths than this machine does cannot be repaired");
     }
-    return new RepairUnit(agent, unit);
   }
 
-  /** Returns the unit that runs etcd. Fails with a hint for any other setup. */
-  public static String unitOf(Installation found) {
-    if (found.kind() == Installation.Kind.SYSTEMD
-        && found.member() instanceof SystemdService service) {
-      return service.unit();
+  @Override
+  public boolean isOn() {
+    return agent.machine().find(FOLDER + etcdUnit + DROP_IN).isPresent();
+  }
+
+  @Override
+  public void remove() throws IOException, InterruptedException {
+    for (String file : List.of(etcdUnit + DROP_IN, name(), guardName())) {
+      Files.deleteIfExists(agent.machine().resolve(FOLDER + file));
     }
-    throw new InvalidConfigException(
-        "automatic repair supports etcd as a systemd unit or in a StatefulSet, and this member's setup is "
-            + found.kind(),
-        "recover this member by hand when it fails");
+    Files.deleteIfExists(agent.machine().resolve(RUNTIME_DIRECTORY + etcdUnit + ".unchecked"));
+    new Systemctl(agent.machine()).reload();
   }
 
+  @Override
   public String name() {
     return nameFor(etcdUnit);
   }
@@ -65,18 +73,19 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) {
   /**
    * Does not restart etcd. Runs the check once, which tests the unit and records the data's volume.
    */
+  @Override
   public void install(String cluster) throws IOException, InterruptedException {
     write(
         guardName(),
         Resources.toString(Resources.getResource(RepairUnit.class, GUARD), StandardCharsets.UTF_8));
     write(name(), unitText(cluster));
-    systemctl("daemon-reload");
-    systemctl("start", "--", name());
+    Systemctl systemctl = new Systemctl(agent.machine());
+    systemctl.reload();
+    systemctl.run("start", "--", name());
     new InstalledRepair(agent.machine(), etcdUnit).requireLastCheckRan();
-    boolean always =
-        systemctl("show", "--value", "--property=Restart", "--", etcdUnit).equals("always");
+    boolean always = systemctl.property(etcdUnit, "Restart").equals("always");
     write(etcdUnit + DROP_IN, dropInText(always ? "always" : "on-failure"));
-    systemctl("daemon-reload");
+    systemctl.reload();
   }
 
   /** The unit has its own copy of the guard, which still works when the program is gone. */
@@ -133,12 +142,5 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) {
     FileOwners.createOpenDirectories(DurableFiles.parent(file));
     DurableFiles.replace(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-  }
-
-  @CanIgnoreReturnValue
-  private String systemctl(String... arguments) throws IOException, InterruptedException {
-    Machine.Outcome outcome = agent.machine().run("systemctl", arguments);
-    outcome.requireSuccess();
-    return outcome.output().strip();
   }
 }

@@ -18,6 +18,11 @@ public sealed interface Service permits ContainerService, ExternalEtcd, StaticPo
   /** What a plan calls it. */
   String describe();
 
+  /** What the machine calls it, such as the name of its unit. */
+  default String name() {
+    return describe();
+  }
+
   /** Whether the machine meant to run it when it was found. */
   boolean wanted();
 

@@ -171,8 +171,8 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
       if (waited.elapsed().compareTo(KUBELET_DELAY) > 0) {
         // If this fails, the pod may still start. The caller waits for it, and reports if it does
         // not.
-        Machine.Outcome unusedReload = machine.run("systemctl", "daemon-reload");
-        Machine.Outcome unused = machine.run("systemctl", "restart", "kubelet.service");
+        Machine.Outcome unusedReload = new Systemctl(machine).attempt("daemon-reload");
+        Machine.Outcome unused = new Systemctl(machine).attempt("restart", "kubelet.service");
         return;
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -224,7 +224,7 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
     }
   }
 
-  private static void move(Path from, Path to) throws IOException {
+  static void move(Path from, Path to) throws IOException {
     if (Files.exists(from)) {
       Files.createDirectories(DurableFiles.parent(to));
       Files.move(from, to, StandardCopyOption.REPLACE_EXISTING);

@@ -12,21 +12,15 @@ import java.util.Optional;
  */
 public record SystemdService(String unit, Optional<String> afterStop, boolean wanted)
     implements Service {
-  private static final String SYSTEMCTL = "systemctl";
-
-  /** The exit code for a unit whose file is not put back yet. */
-  private static final int NOT_LOADED = 5;
 
   static SystemdService found(Machine machine, String unit, Optional<String> afterStop)
       throws IOException, InterruptedException {
-    boolean wanted =
-        machine.hasProgram(SYSTEMCTL)
-            && machine
-                .run(SYSTEMCTL, "is-active", "--", unit)
-                .output()
-                .strip()
-                .matches("activ.*|reloading");
-    return new SystemdService(unit, afterStop, wanted);
+    return new SystemdService(unit, afterStop, new Systemctl(machine).isActive(unit));
+  }
+
+  @Override
+  public String name() {
+    return unit;
   }
 
   @Override
@@ -36,10 +30,7 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
 
   @Override
   public void stop(Machine machine) throws IOException, InterruptedException {
-    Machine.Outcome stopped = machine.run(SYSTEMCTL, "stop", "--", unit);
-    if (stopped.exitCode() != NOT_LOADED) {
-      stopped.requireSuccess();
-    }
+    new Systemctl(machine).stop(unit);
     if (afterStop.isPresent()) {
       // RKE2's script reads no settings, and finds the pods only through this variable.
       Optional<UnitFile> file = UnitFile.read(machine, unit);
@@ -53,17 +44,17 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
 
   /** Starts a unit whose file is new, now and with each start of the machine. */
   public void enableAndStart(Machine machine) throws IOException, InterruptedException {
-    machine.run(SYSTEMCTL, "daemon-reload").requireSuccess();
-    machine.run(SYSTEMCTL, "enable", "--now", "--", unit).requireSuccess();
+    new Systemctl(machine).reload();
+    new Systemctl(machine).run("enable", "--now", "--", unit);
   }
 
   /** A member reports that it has started only once it has a quorum, so this must not wait. */
   @Override
   public void start(Machine machine) throws IOException, InterruptedException {
-    machine.run(SYSTEMCTL, "daemon-reload").requireSuccess();
+    new Systemctl(machine).reload();
     // This lifts the limit on restarts, and fails harmlessly for a unit that has not failed.
-    Machine.Outcome unused = machine.run(SYSTEMCTL, "reset-failed", "--", unit);
-    machine.run(SYSTEMCTL, "start", "--no-block", "--", unit).requireSuccess();
+    Machine.Outcome unused = new Systemctl(machine).attempt("reset-failed", "--", unit);
+    new Systemctl(machine).run("start", "--no-block", "--", unit);
   }
 
   @Override
@@ -101,8 +92,8 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
   public static void restartIfActive(Machine machine, String unit)
       throws IOException, InterruptedException {
     if (found(machine, unit, Optional.empty()).wanted()) {
-      machine.run(SYSTEMCTL, "daemon-reload").requireSuccess();
-      machine.run(SYSTEMCTL, "restart", "--", unit).requireSuccess();
+      new Systemctl(machine).reload();
+      new Systemctl(machine).run("restart", "--", unit);
     }
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,14 +23,18 @@ import java.util.stream.Collectors;
  * and systemd.exec(5) describe them. systemd itself cannot be asked, since it does not know the
  * files that are still to be put back. Immutable.
  *
- * @param command with specifiers and variables replaced
+ * @param command with specifiers and variables replaced, and without a simple {@code sh -c}
+ * @param files its own file and its drop-ins
+ * @param environmentFiles some may not exist
  */
 record UnitFile(
     String name,
     List<String> command,
     Map<String, String> environment,
     Optional<String> user,
-    String workingDirectory) {
+    String workingDirectory,
+    List<String> files,
+    List<String> environmentFiles) {
   private static final List<String> FOLDERS =
       List.of(
           "/etc/systemd/system/",
@@ -39,9 +44,11 @@ record UnitFile(
           "/lib/systemd/system/");
 
   private static final String SUFFIX = ".service";
-  private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|[^\\s\"']++)++");
+  private static final String QUOTES = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'";
+  private static final Pattern WORD = Pattern.compile("(?:" + QUOTES + "|\\\\.|[^\\s\"'\\\\]++)++");
+  private static final Pattern QUOTING = Pattern.compile(QUOTES + "|\\\\.");
   private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\$|\\$\\{(\\w+)}");
 
   /** The names of all services, and of the enabled instances of templates. Leaves out aliases. */
   static NavigableSet<String> names(Machine machine) throws IOException {
@@ -50,7 +57,7 @@ record UnitFile(
       for (String name : machine.list(folder)) {
         if (name.endsWith(".wants")) {
           machine.list(folder + name).stream().filter(one -> one.contains("@")).forEach(names::add);
-        } else if (!Files.isSymbolicLink(machine.resolve(folder + name))) {
+        } else if (!isAlias(machine.resolve(folder + name))) {
           names.add(name);
         }
       }
@@ -59,24 +66,42 @@ record UnitFile(
     return names;
   }
 
+  private static boolean isAlias(Path file) throws IOException {
+    return Files.isSymbolicLink(file) && !Files.readSymbolicLink(file).endsWith(file.getFileName());
+  }
+
   static String withSuffix(String name) {
     return name.endsWith(SUFFIX) ? name : name + SUFFIX;
   }
 
   /** Empty if there is no such service, or it has no command. */
   static Optional<UnitFile> read(Machine machine, String name) throws IOException {
-    ListMultimap<String, String> settings = settings(machine, name, files(machine, name));
+    List<String> files = files(machine, name);
+    ListMultimap<String, String> settings = settings(machine, name, files);
     if (!settings.containsKey("ExecStart")) {
       return Optional.empty();
     }
     Map<String, String> environment = environment(machine, settings);
+    EtcdLaunch launch =
+        new EtcdLaunch(
+                command(settings.get("ExecStart").get(0), environment),
+                environment,
+                last(settings, "User"),
+                last(settings, "WorkingDirectory").map(UnitFile::withoutDash).orElse("/"))
+            .unwrapped();
     return Optional.of(
         new UnitFile(
             name,
-            command(settings.get("ExecStart").get(0), environment),
-            environment,
-            last(settings, "User"),
-            last(settings, "WorkingDirectory").map(UnitFile::withoutDash).orElse("/")));
+            launch.command(),
+            launch.variables(),
+            launch.user(),
+            launch.workingDirectory(),
+            files,
+            settings.get("EnvironmentFile").stream().map(UnitFile::withoutDash).toList()));
+  }
+
+  EtcdLaunch launch() {
+    return new EtcdLaunch(command, environment, user, workingDirectory);
   }
 
   private static ListMultimap<String, String> settings(
@@ -226,14 +251,30 @@ record UnitFile(
             VARIABLE
                 .matcher(word)
                 .replaceAll(
-                    name -> Matcher.quoteReplacement(environment.getOrDefault(name.group(1), ""))));
+                    name ->
+                        Matcher.quoteReplacement(
+                            name.group(1) == null
+                                ? "$"
+                                : environment.getOrDefault(name.group(1), ""))));
       }
     }
     return command;
   }
 
   private static List<String> words(String line) {
-    return WORD.matcher(line).results().map(word -> unquoted(word.group())).toList();
+    return WORD.matcher(line)
+        .results()
+        .map(
+            word ->
+                QUOTING
+                    .matcher(word.group())
+                    .replaceAll(part -> Matcher.quoteReplacement(unescaped(part.group()))))
+        .toList();
+  }
+
+  private static String unescaped(String part) {
+    String text = part.startsWith("\\") ? part : part.substring(1, part.length() - 1);
+    return text.replaceAll("\\\\([\"'\\\\ ;])", "$1");
   }
 
   private static String unquoted(String word) {

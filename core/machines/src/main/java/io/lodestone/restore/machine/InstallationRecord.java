@@ -1,0 +1,158 @@
+package io.lodestone.restore.machine;
+
+import com.google.common.collect.Sets;
+import com.google.common.hash.Hashing;
+import io.lodestone.json.RecordCodec;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PrivateFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A backed-up member as it last ran. The record is a file of the machine, and so one of the kept
+ * files; see docs/formats/installation-record.md. Immutable; prints without its secrets.
+ *
+ * @param clusterId in hex
+ * @param variables etcd's own, as {@code NAME=VALUE}
+ */
+public record InstallationRecord(
+    String name,
+    Installation.Kind kind,
+    String host,
+    String clusterId,
+    boolean observed,
+    String dataDirectory,
+    Optional<String> walDirectory,
+    List<String> command,
+    List<String> variables,
+    Optional<String> user,
+    String workingDirectory,
+    List<StartFile> startFiles) {
+  public static final String FOLDER = "/var/lib/lodestone-recover/installations-1";
+
+  private static final RecordCodec CODEC = new RecordCodec(Map.of(), Map.of());
+  private static final int MAX_BYTES = 1 << 20;
+
+  /** A file that decides the member's launch, as it was then. */
+  public record StartFile(String path, String sha256) {
+    public StartFile {
+      Objects.requireNonNull(path);
+      Objects.requireNonNull(sha256);
+    }
+  }
+
+  public InstallationRecord {
+    Stream.of(name, kind, host, clusterId, dataDirectory, workingDirectory)
+        .forEach(Objects::requireNonNull);
+    command = List.copyOf(command);
+    variables = List.copyOf(variables);
+    startFiles = List.copyOf(startFiles);
+  }
+
+  /** Whether this path is a record, or their folder. */
+  public static boolean includes(String path) {
+    return Path.of(path).startsWith(FOLDER);
+  }
+
+  static String pathOf(String name) {
+    return FOLDER + "/" + name.replaceAll("[^\\w@.-]", "_") + ".json";
+  }
+
+  /** Records that a member belongs to a backed-up cluster. Writes only if something has changed. */
+  public static void save(Machine machine, MemberDescription member, String clusterId)
+      throws IOException {
+    Installation installation = member.installation();
+    EtcdLaunch launch = member.launch();
+    InstallationRecord present =
+        new InstallationRecord(
+            member.name(),
+            installation.kind(),
+            machine.hostName(),
+            clusterId,
+            member.observed(),
+            installation.dataDirectory(),
+            installation.walDirectory(),
+            launch.command(),
+            EtcdSettings.ownVariables(launch.variables()).entrySet().stream()
+                .map(one -> one.getKey() + "=" + one.getValue())
+                .sorted()
+                .toList(),
+            launch.user(),
+            launch.workingDirectory(),
+            digests(machine, member.startFiles()));
+    if (!read(machine, member.name()).equals(Optional.of(present))) {
+      FileOwners.createOpenDirectories(machine.resolve("/var/lib"));
+      PrivateFiles.createDirectories(machine.resolve(FOLDER));
+      DurableFiles.replace(
+          machine.resolve(pathOf(member.name())),
+          new String(CODEC.write(present), StandardCharsets.UTF_8) + "\n",
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+  }
+
+  /**
+   * Empty if there is none. A damaged record is logged and ignored, since it must not block a
+   * recovery.
+   */
+  public static Optional<InstallationRecord> read(Machine machine, String name) {
+    Optional<Path> file = machine.find(pathOf(name));
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(file.get())) {
+      byte[] json = in.readNBytes(MAX_BYTES);
+      return Optional.of(CODEC.read(InstallationRecord.class, json, 0, json.length));
+    } catch (IOException e) {
+      // The parser's message may quote a secret.
+      LoggerFactory.getLogger(InstallationRecord.class)
+          .atWarn()
+          .addKeyValue("file", pathOf(name))
+          .log("ignoring an unreadable installation record");
+      return Optional.empty();
+    }
+  }
+
+  EtcdLaunch launch() {
+    return new EtcdLaunch(command, EtcdProcess.variables(variables), user, workingDirectory);
+  }
+
+  /** Returns the start files that were changed, added or deleted since. */
+  List<String> changedFiles(Machine machine, List<String> present) throws IOException {
+    return Sets.symmetricDifference(Set.copyOf(startFiles), Set.copyOf(digests(machine, present)))
+        .stream()
+        .map(StartFile::path)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static List<StartFile> digests(Machine machine, List<String> paths) throws IOException {
+    List<StartFile> digests = new ArrayList<>();
+    for (String path : paths) {
+      Optional<Path> file = machine.find(path);
+      if (file.isPresent()) {
+        digests.add(
+            new StartFile(
+                path, Hashing.sha256().hashBytes(Files.readAllBytes(file.get())).toString()));
+      }
+    }
+    return digests;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

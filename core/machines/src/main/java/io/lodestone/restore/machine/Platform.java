@@ -1,0 +1,86 @@
+package io.lodestone.restore.machine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One way to run etcd on a machine. Jobs reach it through {@link Installation#platform}, and never
+ * ask which one they have. {@link Platforms} lists all. Implementations are immutable, and each of
+ * their changes may be repeated.
+ */
+public interface Platform {
+  /** Returns the names of this platform's members on a machine, whether they run or not. */
+  List<String> names(MachineScan scan) throws IOException, InterruptedException;
+
+  /**
+   * Describes one of {@link #names} as it will start next. Changes nothing, and fails with a hint
+   * rather than guess.
+   */
+  MemberDescription describe(MachineScan scan, String name)
+      throws IOException, InterruptedException;
+
+  /**
+   * Returns the files and directories that a bare machine needs besides {@link
+   * MemberDescription#files}, as absolute paths whose parts may be globs.
+   */
+  default List<String> knownFiles(Machine machine) throws IOException {
+    return List.of();
+  }
+
+  /** Returns what a person does instead of an operation; empty if this platform supports it. */
+  Optional<String> stepsByHand(Operation operation);
+
+  /** When this returns, the member has ended, and is not restarted. */
+  default void stop(Machine machine, Installation installation)
+      throws IOException, InterruptedException {
+    installation.member().stop(machine);
+  }
+
+  /** Returns before the member is ready. */
+  default void start(Machine machine, Installation installation)
+      throws IOException, InterruptedException {
+    installation.member().start(machine);
+  }
+
+  /** Makes the member end, and stay down after a reboot. Its data stay. */
+  default void retire(Machine machine, Installation installation)
+      throws IOException, InterruptedException {
+    throw installation.refusal(Operation.MIGRATE);
+  }
+
+  /** Returns the hook for automatic repair, without installing it. */
+  default StartHook startHook(AgentUnit agent, Installation installation)
+      throws IOException, InterruptedException {
+    throw installation.refusal(Operation.AUTO_REPAIR);
+  }
+
+  /** Whether the data are in the format of Lodestone's store instead of etcd's. */
+  default boolean usesStoreFormat() {
+    return false;
+  }
+
+  /** Whether the data's volume is the only storage that outlives a repair. */
+  default boolean hasOnlyDataVolume() {
+    return false;
+  }
+
+  /** Whether a control plane here is a node with kubeadm's label and taint. */
+  default boolean hasNodeRole() {
+    return false;
+  }
+
+  /** Whether the member still has the settings that a package came with. */
+  default boolean hasPackageDefaults(Installation installation) {
+    return false;
+  }
+
+  /** Returns the files and directories that must go back to the same point as the data. */
+  default List<Path> filesTiedToData(Installation installation) {
+    return List.of();
+  }
+
+  /** Adds what the platform expects beside a member's restored data. */
+  default void completeData(Path dataDirectory, String memberName) throws IOException {}
+}
