@@ -211,6 +211,20 @@ final class KubeadmLab implements AutoCloseable {
     }
   }
 
+  /** Boots a fresh machine that has another's Lodestone. Hard links save the time of a copy. */
+  LabMachine replaceWithLodestoneOf(LabMachine model, String name)
+      throws IOException, InterruptedException {
+    destroy(List.of(name));
+    LabMachine machine = machine(name);
+    String opt = machine.file("/opt").toString();
+    ProgramRunner.run(List.of("install", "--directory", opt));
+    ProgramRunner.run(
+        List.of("cp", "--archive", "--link", model.file("/opt/lodestone").toString(), opt));
+    machine.boot();
+    machine.run("ln -s /opt/lodestone/lodestone /usr/bin");
+    return machine;
+  }
+
   /** Boots a machine with Debian's etcd package, which starts an empty cluster of one. */
   @CanIgnoreReturnValue
   LabMachine addEtcdMachine(String name, boolean withLabRelease)

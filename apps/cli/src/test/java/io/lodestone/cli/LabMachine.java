@@ -27,6 +27,10 @@ import java.util.stream.Stream;
 
 /** A machine of the {@link KubeadmLab}. Its disk outlives a power cut. Confined to one thread. */
 final class LabMachine {
+  /** Runs the command that follows as the user of {@link #withAdmin}. */
+  static final String AS_ADMIN =
+      "runuser -u admin -- env --chdir=/home/admin --unset=KUBECONFIG SSH_AUTH_SOCK=/home/admin/agent.sock ";
+
   private static final Map<String, String> ANSWERS =
       Map.of("Which point?", "1", "Go on?", "y", "Webhook URL", "");
 
@@ -177,6 +181,19 @@ final class LabMachine {
                 .flatMap(block -> block.code().replaceAll("\\\\\n *", "").lines()))
         .contains(line);
     return record("script /dev/null -qec", line, exitCode);
+  }
+
+  /** Gives a fresh machine the logins of a cloud image, where root has no ssh. */
+  @CanIgnoreReturnValue
+  LabMachine withAdmin() throws IOException, InterruptedException {
+    run("/usr/lib/lab/files/install-admin");
+    return this;
+  }
+
+  /** Types a line into that user's terminal, and answers as {@link #followGuide} does. */
+  @CanIgnoreReturnValue
+  String asAdmin(String line) throws IOException, InterruptedException {
+    return record(AS_ADMIN + "script /dev/null -qec", line, 0);
   }
 
   private void announce(String line) throws IOException {

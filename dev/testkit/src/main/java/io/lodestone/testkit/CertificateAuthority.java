@@ -13,6 +13,7 @@ import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
@@ -115,6 +116,20 @@ public final class CertificateAuthority {
         newKeys("EC"),
         CertificateAuthority::sec1,
         new GeneralName(GeneralName.iPAddress, address));
+  }
+
+  /** A certificate for these names and IPv4 addresses. */
+  public Identity issueForHosts(String commonName, List<String> hosts)
+      throws GeneralSecurityException, IOException, OperatorCreationException {
+    GeneralName[] names =
+        hosts.stream()
+            .map(
+                host ->
+                    new GeneralName(
+                        host.matches("[0-9.]+") ? GeneralName.iPAddress : GeneralName.dNSName,
+                        host))
+            .toArray(GeneralName[]::new);
+    return issueWithNames(commonName, newKeys("EC"), CertificateAuthority::sec1, names);
   }
 
   private interface KeyForm {

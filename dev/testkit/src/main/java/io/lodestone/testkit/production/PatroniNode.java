@@ -58,6 +58,13 @@ public final class PatroniNode implements AutoCloseable {
         "hosts: '" + proxy + "', use_proxies: true, username: " + user + ", password: " + password);
   }
 
+  /** The same with mutual TLS. Patroni uses only these addresses, and not the member list. */
+  public void startWithTls(String etcd, Path ca, Path certificate, Path key) throws IOException {
+    startWith(
+        "hosts: '%s', use_proxies: true, protocol: https, cacert: '%s', cert: '%s', key: '%s'"
+            .formatted(etcd, ca, certificate, key));
+  }
+
   private void startWith(String etcd) throws IOException {
     Path settings =
         Files.writeString(

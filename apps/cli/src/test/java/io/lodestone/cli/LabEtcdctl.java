@@ -1,0 +1,84 @@
+package io.lodestone.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.json.JsonMappers;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/** A client on the lab's hub, which remembers its lease and revision. Confined to one thread. */
+@NullMarked
+final class LabEtcdctl {
+  private final LabMachine hub;
+  private final int port;
+  private List<String> hosts = KubeadmLab.FOUNDERS;
+  private long revision;
+  private long lease;
+
+  /** The hub must have {@code ca.crt}, {@code app.crt} and {@code app.key} in root's home. */
+  LabEtcdctl(LabMachine hub, int port) {
+    this.hub = hub;
+    this.port = port;
+  }
+
+  void moveTo(List<String> newHosts) {
+    hosts = newHosts;
+  }
+
+  /** Waits for the cluster, and writes a key with a lease that outlasts the test. */
+  void register() throws IOException, InterruptedException {
+    hub.awaitSuccess(command(hosts, "endpoint health"));
+    lease = call(hosts, "lease grant 7200").required("ID").asLong();
+    put("/registration", "alive --lease " + Long.toHexString(lease));
+  }
+
+  /** Returns the revision, which must be above all that this client has seen. */
+  @CanIgnoreReturnValue
+  long put(String key, String value) throws IOException, InterruptedException {
+    long before = revision;
+    revision = call(hosts, "put " + key + " " + value).requiredAt("/header/revision").asLong();
+    assertThat(revision).isGreaterThan(before);
+    return revision;
+  }
+
+  /** Checks that each host serves this value, the registration and a new write. */
+  void assertServes(String key, String value) throws IOException, InterruptedException {
+    hub.awaitSuccess(command(hosts, "endpoint health"));
+    long written = put("/probe", "written");
+    for (String host : hosts) {
+      assertThat(get(host, key).required("value").binaryValue()).asString().isEqualTo(value);
+      assertThat(get(host, "/probe").required("mod_revision").asLong()).isEqualTo(written);
+    }
+    assertThat(call(hosts, "lease timetolive --keys " + Long.toHexString(lease)).required("keys"))
+        .hasSize(1);
+  }
+
+  /** Returns the members' ids. Fails if one is a learner. */
+  List<String> voters() throws IOException, InterruptedException {
+    JsonNode members = call(hosts, "member list").required("members");
+    assertThat(members.findValues("isLearner")).isEmpty();
+    return members.findValuesAsText("ID");
+  }
+
+  private JsonNode get(String host, String key) throws IOException, InterruptedException {
+    return call(List.of(host), "get " + key).requiredAt("/kvs/0");
+  }
+
+  private JsonNode call(List<String> at, String arguments)
+      throws IOException, InterruptedException {
+    // Warnings of retries come before the result.
+    String output = hub.query(command(at, arguments + " --write-out json"));
+    return JsonMappers.plain().readTree(output.substring(output.lastIndexOf('\n') + 1));
+  }
+
+  private String command(List<String> at, String arguments) {
+    return "/usr/lib/lab/etcd/etcdctl --cacert ca.crt --cert app.crt --key app.key --dial-timeout 20s --command-timeout 30s --endpoints "
+        + at.stream().map(host -> "https://" + host + ":" + port).collect(Collectors.joining(","))
+        + " "
+        + arguments;
+  }
+}

@@ -1,0 +1,81 @@
+package io.lodestone.cli;
+
+import io.lodestone.testkit.CertificateAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The ways in which people install etcd, each imitated by a script of the {@link KubeadmLab}. */
+@NullMarked
+enum LabInstaller {
+  KUBESPRAY("kubespray"),
+  AUTOBASE("autobase"),
+  HAND_WRITTEN("hand-written"),
+  EXTERNAL_ETCD("external-etcd");
+
+  /** A name that all members' certificates have, and that is no machine's. */
+  static final String SHARED_NAME = "etcd.kube-system.svc";
+
+  private static final List<String> HOSTS =
+      List.of(
+          "cp1", "cp2", "cp3", "192.0.2.11", "192.0.2.12", "192.0.2.13", "127.0.0.1", SHARED_NAME);
+
+  final String layout;
+
+  LabInstaller(String layout) {
+    this.layout = layout;
+  }
+
+  boolean usesStaticPods() {
+    return this == EXTERNAL_ETCD;
+  }
+
+  /** Gives a fresh machine the programs, but no user, unit or settings for etcd. */
+  void installPrograms(LabMachine machine) throws IOException, InterruptedException {
+    if (usesStaticPods()) {
+      machine.run("/usr/lib/lab/files/install-node " + numberOf(machine) + " >/dev/null");
+    } else {
+      installEtcd(machine);
+    }
+  }
+
+  static void installEtcd(LabMachine machine) throws IOException, InterruptedException {
+    machine.run("install /usr/lib/lab/etcd/etcd /usr/local/bin");
+  }
+
+  /** Starts a cluster with mutual TLS on cp1 to cp3, and does not wait for its quorum. */
+  void createCluster(KubeadmLab lab, CertificateAuthority ca) throws Exception {
+    Map<String, Path> files = new HashMap<>(Map.of("ca.crt", ca.caFile(), "ca.key", ca.writeKey()));
+    for (String name : commonNames()) {
+      CertificateAuthority.Identity identity = ca.issueForHosts(name, HOSTS);
+      files.put(name + ".crt", identity.certificate());
+      files.put(name + ".key", identity.key());
+    }
+    for (String name : KubeadmLab.FOUNDERS) {
+      LabMachine machine = lab.machine(name);
+      installPrograms(machine);
+      for (Map.Entry<String, Path> file : files.entrySet()) {
+        machine.write("/run/pki/" + file.getKey(), Files.readString(file.getValue()));
+      }
+      machine.run(
+          "cd /run/pki; /usr/lib/lab/files/install-%s %s >/dev/null; rm -r /run/pki"
+              .formatted(layout, numberOf(machine)));
+    }
+  }
+
+  private List<String> commonNames() {
+    return switch (this) {
+      case KUBESPRAY -> KubeadmLab.FOUNDERS.stream().map(host -> "etcd-member-" + host).toList();
+      case AUTOBASE, HAND_WRITTEN -> List.of("server");
+      case EXTERNAL_ETCD -> List.of();
+    };
+  }
+
+  private static String numberOf(LabMachine machine) {
+    return machine.toString().replace("cp", "");
+  }
+}
