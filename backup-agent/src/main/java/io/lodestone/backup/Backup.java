@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.LeaseId;
 import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.files.FileSelection;
+import io.lodestone.backup.files.InstallationRecorder;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSnapshotSource;
 import io.lodestone.client.Endpoint;
@@ -26,6 +27,7 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -438,9 +440,18 @@ public final class Backup {
       return run(cluster, repository);
     }
     FileKeeper keeper = new FileKeeper(Path.of("/"), files, ThisHost.name(), clock);
+    InstallationRecorder recorder =
+        new InstallationRecorder(Machine.local(), cluster.options(), clock);
+    Runnable record = files.known() ? recorder::update : () -> {};
+    record.run();
     keeper.keep(repository.fileSets());
     ScheduledExecutorService timer =
-        FileKeeper.repeat(FileKeeper.INTERVAL, () -> keeper.tryToKeep(repository.fileSets()));
+        FileKeeper.repeat(
+            FileKeeper.INTERVAL,
+            () -> {
+              record.run();
+              keeper.tryToKeep(repository.fileSets());
+            });
     try {
       return run(cluster, repository);
     } finally {

@@ -10,6 +10,7 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.deletions.DeletionAlarm;
 import io.lodestone.backup.files.FileKeeper;
+import io.lodestone.backup.files.InstallationRecorder;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.notify.Notifier;
 import io.lodestone.backup.status.CertificateExpiry;
@@ -30,6 +31,7 @@ import io.lodestone.repository.WriterSilence;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -179,10 +181,11 @@ final class ClusterWorker {
   private void run() {
     // An agent that waits for its turn keeps its files too, since each machine has its own.
     FileKeeper keeper = new FileKeeper(Path.of("/"), plan.files(), holder.host(), clock);
+    InstallationRecorder recorder = new InstallationRecorder(Machine.local(), plan.source(), clock);
     Optional<ScheduledExecutorService> keeping =
-        plan.files().isEmpty()
+        plan.files().isEmpty() && !recorder.isNeededFor(plan.files())
             ? Optional.empty()
-            : Optional.of(FileKeeper.repeat(Duration.ZERO, () -> keepFiles(keeper)));
+            : Optional.of(FileKeeper.repeat(Duration.ZERO, () -> keepFiles(recorder, keeper)));
     ScheduledExecutorService certificates =
         Executors.newSingleThreadScheduledExecutor(
             Threads.daemons("agent-" + plan.name() + "-certificates"));
@@ -224,7 +227,13 @@ final class ClusterWorker {
     }
   }
 
-  private void keepFiles(FileKeeper keeper) {
+  private void keepFiles(InstallationRecorder recorder, FileKeeper keeper) {
+    if (recorder.isNeededFor(plan.files())) {
+      recorder.update();
+    }
+    if (plan.files().isEmpty()) {
+      return;
+    }
     try (ObjectStore store = door.open()) {
       if (!plan.createsRepository()) {
         Repository unused = door.repositoryIn(store);

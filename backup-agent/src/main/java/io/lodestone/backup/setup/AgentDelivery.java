@@ -177,6 +177,7 @@ public final class AgentDelivery {
       throws IOException, InterruptedException {
     String text = Files.readString(settings);
     for (NamedCluster cluster : clusters(settings)) {
+      InstallationFinder finder = new InstallationFinder(machine).forCluster(cluster.endpoints());
       for (String setting : List.of("cacert", "cert", "key")) {
         Optional<String> absent =
             cluster
@@ -187,14 +188,16 @@ public final class AgentDelivery {
                             && !Path.of(path).startsWith(DurableFiles.parent(settings)));
         if (absent.isPresent()) {
           String path =
-              ownFile(setting, machine, installation).map(Path::toString).orElse(absent.get());
+              ownFile(setting, machine, finder, installation)
+                  .map(Path::toString)
+                  .orElse(absent.get());
           text =
               text.replaceAll(
                   Pattern.quote(absent.get()) + "(?![\\w./-])", Matcher.quoteReplacement(path));
         }
       }
       if (cluster.etcdBinary().filter(Files::notExists).isPresent()
-          && usesExternalEtcd(machine, installation)) {
+          && usesExternalEtcd(machine, finder, installation)) {
         text = YamlText.set(text, List.of("clusters", cluster.name(), "etcd-binary"), "null");
       }
     }
@@ -203,16 +206,16 @@ public final class AgentDelivery {
 
   /** A control plane without a member has the files with which its API server reaches etcd. */
   private static Optional<Path> ownFile(
-      String setting, Machine machine, Optional<String> installation)
+      String setting, Machine machine, InstallationFinder finder, Optional<String> installation)
       throws IOException, InterruptedException {
-    if (usesExternalEtcd(machine, installation)) {
+    if (usesExternalEtcd(machine, finder, installation)) {
       String flag = "--etcd-" + (setting.equals("cacert") ? "ca" : setting) + "file=";
       return API_SERVER.command(machine).stream()
           .filter(word -> word.startsWith(flag))
           .map(word -> machine.resolve(word.substring(flag.length())))
           .findFirst();
     }
-    TlsOptions own = LocalCluster.find(machine, installation).member().tls();
+    TlsOptions own = LocalCluster.of(machine, finder.describe(installation)).member().tls();
     return switch (setting) {
       case "cacert" -> own.caFile();
       case "cert" -> own.certificateFile();
@@ -220,10 +223,11 @@ public final class AgentDelivery {
     };
   }
 
-  private static boolean usesExternalEtcd(Machine machine, Optional<String> installation)
+  private static boolean usesExternalEtcd(
+      Machine machine, InstallationFinder finder, Optional<String> installation)
       throws IOException, InterruptedException {
     return !API_SERVER.command(machine).isEmpty()
-        && !new InstallationFinder(machine).findMemberOrControlPlane(installation).hasMember();
+        && !finder.findMemberOrControlPlane(installation).hasMember();
   }
 
   /** Members may have come and gone since the sender's settings were written. */

@@ -131,6 +131,10 @@ public final class BackupSetup {
         .orElse(repository.strip());
   }
 
+  ClientOptions cluster() {
+    return cluster;
+  }
+
   /** Sets the cluster's name in the settings, logs and messages. */
   @CanIgnoreReturnValue
   public BackupSetup named(String chosen) {

@@ -5,6 +5,7 @@ import io.lodestone.client.TlsOptions;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.util.Optional;
@@ -17,13 +18,19 @@ import java.util.Optional;
 public record LocalCluster(Installation.Kind kind, ClientOptions member) {
 
   /**
-   * Fails with a hint if the machine has no member, or several and none is named.
+   * Fails with a hint if the machine has no member, or several and nothing says which is the main
+   * one.
    *
    * @param named {@code kubeadm}, or the name of a systemd unit
    */
   public static LocalCluster find(Machine machine, Optional<String> named)
       throws IOException, InterruptedException {
-    Installation found = new InstallationFinder(machine).find(named);
+    return of(machine, new InstallationFinder(machine).describeMain(named));
+  }
+
+  /** Fails with a hint if the member's certificate cannot be verified. */
+  public static LocalCluster of(Machine machine, MemberDescription member) {
+    Installation found = member.installation();
     Installation.ClientAccess access = found.access();
     if (access.selfSigned()) {
       throw new InvalidConfigException(

@@ -1,7 +1,15 @@
 package io.lodestone.backup.setup;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartHook;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -13,6 +21,50 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RepairService {
   private RepairService() {}
+
+  /**
+   * Returns the hook of a cluster's member on the agent's machine. Fails with a hint if it cannot
+   * be installed, or if the named member belongs to another cluster. Changes nothing.
+   */
+  static StartHook hookFor(AgentUnit agent, Optional<String> named, ClientOptions cluster)
+      throws IOException, InterruptedException {
+    MemberDescription member =
+        new InstallationFinder(agent.machine())
+            .forCluster(cluster.endpoints().stream().map(Endpoint::toString).toList())
+            .describe(named);
+    StartHook hook = member.installation().platform().startHook(agent, member.installation());
+    hook.requireInstallable();
+    if (member.installation().member().wanted() && !member.installation().access().selfSigned()) {
+      requireSameCluster(member.name(), LocalCluster.of(agent.machine(), member).member(), cluster);
+    }
+    return hook;
+  }
+
+  private static void requireSameCluster(String name, ClientOptions member, ClientOptions cluster) {
+    if (cluster.endpoints().containsAll(member.endpoints())) {
+      return;
+    }
+    Optional<String> own =
+        clusterId(cluster.withEndpoints(member.endpoints()).withTls(member.tls()));
+    Optional<String> backedUp = clusterId(cluster);
+    if (own.isPresent() && backedUp.isPresent() && !own.equals(backedUp)) {
+      throw new InvalidConfigException(
+          name
+              + " is a member of cluster "
+              + own.get()
+              + ", but these settings back up cluster "
+              + backedUp.get(),
+          "set up a backup of its own cluster first, and use those settings");
+    }
+  }
+
+  private static Optional<String> clusterId(ClientOptions options) {
+    try (EtcdConnection connection = EtcdConnection.open(options)) {
+      return Optional.of(Long.toHexString(connection.clusterId()));
+    } catch (LodestoneException e) {
+      return Optional.empty(); // A repair compares the clusters again before it changes anything.
+    }
+  }
 
   /**
    * Also saves the variables that the repository needs, unless an agent's unit has them already.

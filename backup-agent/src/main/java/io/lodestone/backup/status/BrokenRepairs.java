@@ -50,8 +50,10 @@ public final class BrokenRepairs {
     }
   }
 
-  private static void requireSettings(
+  private static List<String> requireSettings(
       Path file, Optional<String> cluster, Map<String, String> variables) {
-    String unused = NamedCluster.read(file, cluster, variables).repositoryAddress();
+    NamedCluster settings = NamedCluster.read(file, cluster, variables);
+    String unused = settings.repositoryAddress();
+    return settings.endpoints();
   }
 }

@@ -218,7 +218,8 @@ final class InstalledMember implements LocalMember {
 
   @Override
   public List<MemberList.Entry> configuredMembers() throws IOException, InterruptedException {
-    InstallationFinder finder = new InstallationFinder(setup().preview());
+    InstallationFinder finder =
+        new InstallationFinder(setup().preview()).forCluster(setup().request().clusterUrls());
     Installation configured = finder.find(setup().request().installation());
     if (finder.forcesNewCluster(configured)) {
       throw new LodestoneException(
@@ -231,6 +232,11 @@ final class InstalledMember implements LocalMember {
                 new MemberList.Entry(
                     "", "", List.of(member.substring(member.indexOf('=') + 1)), List.of(), false))
         .toList();
+  }
+
+  @Override
+  public void requireInCluster(List<String> urls) throws IOException, InterruptedException {
+    new InstallationFinder(setup().preview()).forCluster(urls).requireInCluster(installation());
   }
 
   @Override

@@ -101,6 +101,11 @@ interface LocalMember extends AutoCloseable {
   /** Returns the members that its settings name. Fails if those settings rule out a rejoin. */
   List<MemberList.Entry> configuredMembers() throws IOException, InterruptedException;
 
+  /**
+   * Fails with a hint if the cluster at these URLs has another of this machine's members instead.
+   */
+  default void requireInCluster(List<String> urls) throws IOException, InterruptedException {}
+
   /** Returns the members that its database lists; none if that cannot be read. */
   List<MemberList.Entry> storedMembers();
 

@@ -146,7 +146,7 @@ record MemberSetup(
             new Machine(tree, machine.hostName(), Optional.empty()), undoneFiles.get());
       }
       Machine preview = files.previewIn(tree);
-      InstallationFinder finder = new InstallationFinder(preview);
+      InstallationFinder finder = new InstallationFinder(preview).forCluster(setup.clusterUrls());
       Installation installation =
           recorded.isPresent()
               ? recorded.get()

@@ -341,7 +341,12 @@ public final class Recovery implements AutoCloseable {
     }
     return Rejoin.open(
         machine,
-        new Rejoin.Request(setup, clientUrls, known, deleted, quorumTimeout),
+        new Rejoin.Request(
+            setup.forCluster(clientUrls.isEmpty() ? RecoverySource.urlsOf(known) : clientUrls),
+            clientUrls,
+            known,
+            deleted,
+            quorumTimeout),
         listener,
         environment());
   }

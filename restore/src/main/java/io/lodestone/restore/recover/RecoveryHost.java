@@ -48,6 +48,7 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
    * @param keys empty if the encryption keys need no check, as in a rejoin
    * @param resumes the plan that is continued
    * @param undoes the recovery that is taken back
+   * @param clusterUrls URLs of the source's members, which tell its installation from others
    */
   record Setup(
       Optional<String> installation,
@@ -57,7 +58,20 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       HostMap map,
       Optional<Keys> keys,
       Optional<RecoveryPlan> resumes,
-      Optional<RecoveryPlan> undoes) {
+      Optional<RecoveryPlan> undoes,
+      List<String> clusterUrls) {
+    public Setup(
+        Optional<String> installation,
+        List<KeptFile> files,
+        MemberLogin login,
+        boolean replacesFiles,
+        HostMap map,
+        Optional<Keys> keys,
+        Optional<RecoveryPlan> resumes,
+        Optional<RecoveryPlan> undoes) {
+      this(installation, files, login, replacesFiles, map, keys, resumes, undoes, List.of());
+    }
+
     public Setup(
         Optional<String> installation,
         List<KeptFile> files,
@@ -79,12 +93,17 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       this(installation, files, login, false, HostMap.NONE);
     }
 
+    Setup forCluster(List<String> urls) {
+      return new Setup(installation, files, login, replacesFiles, map, keys, resumes, undoes, urls);
+    }
+
     Setup replacingFiles() {
-      return new Setup(installation, files, login, true, map, keys, resumes, undoes);
+      return new Setup(installation, files, login, true, map, keys, resumes, undoes, clusterUrls);
     }
 
     Setup with(List<KeptFile> kept) {
-      return new Setup(installation, kept, login, replacesFiles, map, keys, resumes, undoes);
+      return new Setup(
+          installation, kept, login, replacesFiles, map, keys, resumes, undoes, clusterUrls);
     }
   }
 

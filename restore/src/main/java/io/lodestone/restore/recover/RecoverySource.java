@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * Says where a {@link Recovery} gets its data. Opens them when they are first needed, and is closed
@@ -112,6 +113,20 @@ public abstract class RecoverySource implements AutoCloseable {
   /** The members that the source knows. */
   abstract RecordedMembers members(RecoveryPlan.Point point)
       throws IOException, InterruptedException;
+
+  /**
+   * The URLs of the members of a point's cluster, or of the one in use; none if they are unknown.
+   */
+  List<String> clusterUrls(Optional<RecoveryPlan.Point> point)
+      throws IOException, InterruptedException {
+    return point.isEmpty() ? List.of() : urlsOf(members(point.get()).members());
+  }
+
+  static List<String> urlsOf(List<MemberList.Entry> members) {
+    return members.stream()
+        .flatMap(member -> Stream.concat(member.peerUrls().stream(), member.clientUrls().stream()))
+        .toList();
+  }
 
   abstract PointData data(RecoveryPlan.Point point) throws IOException, InterruptedException;
 

@@ -140,6 +140,7 @@ public final class Rejoin implements AutoCloseable {
     Installation installation = survey.installation();
     requireSupported(installation);
     RemainingCluster cluster = findCluster(installation, last);
+    member.requireInCluster(cluster.voters());
     if (request.clientUrls().isEmpty()) {
       requireNotAhead(installation, cluster);
     }

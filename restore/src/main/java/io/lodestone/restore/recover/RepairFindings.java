@@ -96,7 +96,11 @@ record RepairFindings(
     return List.of(
         starting.initialCluster().stream().map(OldCluster::entryOf).toList(),
         site.membersOf(data),
-        backup.newestIfReadable().map(RepairBackup.Newest::members).orElse(List.of()));
+        backedUpMembers());
+  }
+
+  private List<MemberList.Entry> backedUpMembers() throws InterruptedException {
+    return backup.newestIfReadable().map(RepairBackup.Newest::members).orElse(List.of());
   }
 
   List<MemberList.Entry> otherMembers() throws InterruptedException {
@@ -115,6 +119,9 @@ record RepairFindings(
 
   @Override
   public Others others() throws IOException, InterruptedException {
+    if (!site.isContainer()) {
+      member.requireInCluster(RecoverySource.urlsOf(backedUpMembers()));
+    }
     List<PeerStatus> running = member.peers().probe(otherMembers());
     // A member publishes its client URLs when it first has a leader.
     boolean hasRun =

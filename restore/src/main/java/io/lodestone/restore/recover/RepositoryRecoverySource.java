@@ -333,6 +333,30 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
+  List<String> clusterUrls(Optional<RecoveryPlan.Point> point) throws IOException {
+    List<String> configured =
+        location.cluster().map(ConfiguredCluster::endpoints).orElse(List.of());
+    if (point.isEmpty() && lineage.isEmpty() && !configured.isEmpty()) {
+      return configured;
+    }
+    List<MemberList.Entry> members = new ArrayList<>();
+    try {
+      Optional<Lineage> chosen =
+          point.isPresent() ? Optional.of(lineageOf(point.get())) : currentLineage();
+      if (chosen.isPresent()) {
+        RecordedMembers.lastReported(repository().source(chosen.get()))
+            .ifPresent(list -> members.addAll(list.members()));
+      }
+      if (point.isPresent()) {
+        members.addAll(laterMembers(point.get()));
+      }
+    } catch (CorruptDataException | TruncatedDataException | MissingObjectException e) {
+      listener.warning("cannot read the backup's list of members: " + e.getMessage());
+    }
+    return members.isEmpty() ? configured : urlsOf(members);
+  }
+
+  @Override
   PointData data(RecoveryPlan.Point point) {
     // A dry run reads the data too, so only a recovery that goes ahead records itself.
     BackupRepository backup =

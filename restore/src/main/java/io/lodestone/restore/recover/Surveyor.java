@@ -42,7 +42,9 @@ record Surveyor(
 
   /** Finds the members only to ask them, with the files of that time. */
   Map<Host, Survey> find(Instant at) throws IOException, InterruptedException {
-    return withMembers(survey(host -> setup(host, at, Optional.empty(), Optional.empty())));
+    List<String> urls = clusterUrls(Optional.empty(), undoes);
+    return withMembers(
+        survey(host -> setup(host, at, Optional.empty(), Optional.empty()).forCluster(urls)));
   }
 
   /**
@@ -66,7 +68,16 @@ record Surveyor(
       RecoveryPlan.Point point, Optional<RecoveryPlan> resumes, Optional<List<ValueSample>> values)
       throws IOException, InterruptedException {
     Instant at = undoes.map(RecoveryPlan::madeAt).orElse(point.stateAt());
-    return survey(host -> setup(host, at, Optional.of(keys(host, at, values)), resumes));
+    List<String> urls = clusterUrls(Optional.of(point), resumes.or(() -> undoes));
+    return survey(
+        host -> setup(host, at, Optional.of(keys(host, at, values)), resumes).forCluster(urls));
+  }
+
+  private List<String> clusterUrls(Optional<RecoveryPlan.Point> point, Optional<RecoveryPlan> begun)
+      throws IOException, InterruptedException {
+    return begun.isPresent()
+        ? begun.get().members().stream().flatMap(member -> member.peerUrls().stream()).toList()
+        : source.clusterUrls(point);
   }
 
   private RecoveryHost.Keys keys(Host host, Instant at, Optional<List<ValueSample>> values)

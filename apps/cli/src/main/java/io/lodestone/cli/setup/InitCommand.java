@@ -7,16 +7,13 @@ import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.WEBHOOK;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.ShellWords;
-import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.setup.AgentDelivery;
-import io.lodestone.backup.setup.AgentService;
-import io.lodestone.backup.setup.AgentVariables;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.setup.LocalCluster;
-import io.lodestone.backup.setup.RepairService;
+import io.lodestone.backup.setup.MachineSetup;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
@@ -32,9 +29,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.RepairUnit;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -187,9 +182,11 @@ public final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    SettingsLocation location = Program.of(command).settingsLocation();
+    Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
     if (serve) {
       AgentDelivery.serve(
-          this::receive,
+          machines(file, location)::receive,
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
           command.commandLine().getOut());
       return ExitCodes.DONE;
@@ -197,10 +194,8 @@ public final class InitCommand implements Callable<Integer> {
     if (plain && keyset.isPresent()) {
       throw misuse("--keyset and --no-encryption cannot be used together");
     }
-    SettingsLocation location = Program.of(command).settingsLocation();
-    Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
     service |= !hosts.isEmpty();
-    Optional<RepairUnit> repair = repairUnit(file);
+
     if (autoRepair
         && Files.exists(file)
         && !command.commandLine().getParseResult().hasMatchedOption("--cluster")) {
@@ -210,62 +205,29 @@ public final class InitCommand implements Callable<Integer> {
     if ((!hosts.isEmpty() || (autoRepair && !service))
         && hasSettingsForRepository(file, location)) {
       say("using " + file + " as it is; options that describe the backup are ignored");
-      installRepair(repair);
-      startOnHosts(file, location);
-      output.print(new Report().fact("settings", file).fact("hosts", hosts));
+      machines(file, location).extend(() -> commandsOnHosts(file));
+      Report report = new Report().fact("settings", file);
+      output.print(hosts.isEmpty() ? report.detail("hosts", hosts) : report.fact("hosts", hosts));
       return ExitCodes.DONE;
     }
     BackupSetup.requireNoSettings(file);
     if (!yes && ProgressDisplay.isShown()) {
       ask();
     }
-    Optional<AgentUnit> unit =
-        service ? Optional.of(AgentUnit.of(Machine.local(), file)) : Optional.empty();
-    if (unit.isPresent()) {
-      unit.get().requireInstallable();
-    }
+    MachineSetup machines = machines(file, location);
     BackupSetup.Result result;
     try {
-      result = describe(file, location).run();
+      result = machines.create(describe(machines, location), service, () -> commandsOnHosts(file));
     } finally {
       endBar();
     }
-    try {
-      if (unit.isPresent()) {
-        new AgentService(unit.get()).start(result, location.environment(), this::say);
-      }
-      installRepair(repair);
-      startOnHosts(file, location);
-    } catch (LodestoneException e) {
-      remindOfKeyset(result);
-      throw e;
-    }
-    print(file, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
+    print(machines, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
     return ExitCodes.DONE;
   }
 
-  private String receive(AgentDelivery.Bundle bundle) throws IOException, InterruptedException {
-    AgentDelivery.receive(Machine.local(), installation, bundle);
-    installRepair(config.isPresent() ? repairUnit(config.get()) : Optional.empty());
-    return Machine.local().hostName();
-  }
-
-  private Optional<RepairUnit> repairUnit(Path file) throws IOException, InterruptedException {
-    return autoRepair
-        ? Optional.of(RepairUnit.of(AgentUnit.of(Machine.local(), file), installation))
-        : Optional.empty();
-  }
-
-  private void installRepair(Optional<RepairUnit> repair) throws IOException, InterruptedException {
-    if (repair.isPresent()) {
-      Map<String, String> environment = Program.of(command).settingsLocation().environment();
-      RepairService.install(repair.get(), name, environment);
-      say(
-          "installed "
-              + repair.get().name()
-              + ", which runs before each start of "
-              + repair.get().etcdUnit());
-    }
+  private MachineSetup machines(Path file, SettingsLocation location) {
+    return new MachineSetup(
+        Machine.local(), file, name, installation, autoRepair, location.environment(), this::say);
   }
 
   private boolean hasSettingsForRepository(Path file, SettingsLocation location) {
@@ -280,7 +242,7 @@ public final class InitCommand implements Callable<Integer> {
             .orElse(true);
   }
 
-  private void startOnHosts(Path file, SettingsLocation location)
+  private Map<String, List<String>> commandsOnHosts(Path file)
       throws IOException, InterruptedException {
     String arguments =
         "init --serve"
@@ -291,16 +253,7 @@ public final class InitCommand implements Callable<Integer> {
                     + ShellWords.quote(file.toString())
                 : "")
             + installation.map(unit -> " --installation=" + ShellWords.quote(unit)).orElse("");
-    for (Map.Entry<String, List<String>> host :
-        remote.prepare(command, hosts, arguments).entrySet()) {
-      String hostName = AgentDelivery.send(file, host.getKey(), host.getValue());
-      AgentDelivery.awaitKeptFiles(
-          new AgentConfigFile(
-                  file, AgentVariables.beside(file, location.environment()).applyToProcess())
-              .read(),
-          hostName);
-      say(host.getKey() + ": started " + AgentUnit.UNIT);
-    }
+    return remote.prepare(command, hosts, arguments);
   }
 
   private void showRows(long rows) {
@@ -311,13 +264,6 @@ public final class InitCommand implements Callable<Integer> {
   private void endBar() {
     bar.ifPresent(ProgressDisplay::close);
     bar = Optional.empty();
-  }
-
-  private void remindOfKeyset(BackupSetup.Result result) {
-    result
-        .keyset()
-        .ifPresent(
-            keys -> say("copy " + keys + " off this machine now: you cannot restore without it"));
   }
 
   private void ask() throws IOException {
@@ -347,20 +293,18 @@ public final class InitCommand implements Callable<Integer> {
     return Optional.ofNullable(in.readLine()).map(String::strip).filter(line -> !line.isEmpty());
   }
 
-  private BackupSetup describe(Path file, SettingsLocation location)
+  private BackupSetup describe(MachineSetup machines, SettingsLocation location)
       throws IOException, InterruptedException {
     String address = repository.orElseThrow(() -> misuse("specify the REPOSITORY for the backups"));
-    Optional<LocalCluster> local = findLocal(location);
+    Optional<LocalCluster> local = findLocal(machines, location);
     ClientOptions source =
         local.isPresent()
             ? cluster.toClientOptions(local.get().member())
             : cluster.toClientOptions();
-    BackupSetup setup = BackupSetup.of(source, address, file).named(name).reportingTo(this::say);
+    BackupSetup setup = BackupSetup.of(source, address, machines.settings());
     local.ifPresent(any -> setup.keepingFiles());
     setup.countingRows(this::showRows);
-    if (service) {
-      setup.forService();
-    }
+
     keyset
         .or(() -> location.variable("LODESTONE_KEYSET").filter(any -> !plain))
         .ifPresent(setup::withKeyset);
@@ -389,20 +333,20 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   /** Empty if the command line or etcdctl's variables name the cluster. */
-  private Optional<LocalCluster> findLocal(SettingsLocation location)
+  private Optional<LocalCluster> findLocal(MachineSetup machines, SettingsLocation location)
       throws IOException, InterruptedException {
     if (command.commandLine().getParseResult().hasMatchedOption("--endpoints")
         || location.variable("ETCDCTL_ENDPOINTS").isPresent()) {
       return Optional.empty();
     }
     try {
-      LocalCluster local = LocalCluster.find(Machine.local(), installation);
-      say("found etcd, set up by " + local.kind());
-      return Optional.of(local);
+      return Optional.of(machines.findCluster());
     } catch (LodestoneException e) {
+      String other = e.remedies().isEmpty() ? e.hint() + "; or " : "";
       throw new InvalidConfigException(
           String.valueOf(e.getMessage()),
-          "specify the cluster with --endpoints and its TLS options, or select a member on"
+          other
+              + "specify the cluster with --endpoints and its TLS options, or select a member on"
               + " this machine with --installation");
     }
   }
@@ -425,7 +369,8 @@ public final class InitCommand implements Callable<Integer> {
         .flatMap(id -> location.variable(secret).map(key -> new ObjectStoreCredentials(id, key)));
   }
 
-  private void print(Path file, BackupSetup.Result result, boolean isFound) {
+  private void print(MachineSetup machines, BackupSetup.Result result, boolean isFound) {
+    Path file = machines.settings();
     output.print(
         new Report()
             .fact("settings", file)
@@ -436,7 +381,14 @@ public final class InitCommand implements Callable<Integer> {
             .detail("lineage", result.lineage())
             .fact("provedRevision", result.provedRevision())
             .fact("service", service));
-    remindOfKeyset(result);
+    machines.remindOfKeyset(result);
+    if (result.settings().files().isEmpty()) {
+      say(
+          "etcd's certificates and settings are not kept, so this backup cannot rebuild a lost machine; "
+              + (plain
+                  ? "only an encrypted backup keeps them"
+                  : "to keep them, run the agent on each member's machine with 'keep-files: auto'"));
+    }
     if (result.settings().notifications().isEmpty()) {
       say(
           "no alerts are configured: add notify to the settings, or run 'lodestone status'"

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The backup agent as a unit of systemd. It runs as root, since the certificates and files of etcd
@@ -21,6 +22,7 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
   public static final String PATH = "/etc/systemd/system/" + UNIT;
 
   private static final String SANDBOX = "10-sandbox.conf";
+  private static final String OBSERVATION = PATH + ".d/20-observe-etcd.conf";
   private static final String PACKAGED_SANDBOX =
       "/usr/lib/systemd/system/" + UNIT + ".d/" + SANDBOX;
 
@@ -56,6 +58,7 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
   public void install() throws IOException, InterruptedException {
     requireInstallable();
     installSandbox();
+    allowObservation();
     writeReadable(file(), text());
     new SystemdService(UNIT, Optional.empty(), true).enableAndStart(machine);
   }
@@ -75,6 +78,25 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
     writeReadable(folder.resolve(SANDBOX), sandboxText());
   }
 
+  /**
+   * Repeats the sandbox's capabilities, since this one would be the only one without the sandbox.
+   */
+  private void allowObservation() throws IOException, InterruptedException {
+    if (new InstallationFinder(machine).all().stream().anyMatch(MemberDescription::observed)) {
+      FileOwners.createOpenDirectories(machine.resolve(PATH + ".d"));
+      writeReadable(
+          machine.resolve(OBSERVATION),
+          sandboxText()
+              .lines()
+              .filter(line -> line.startsWith("CapabilityBoundingSet="))
+              .collect(
+                  Collectors.joining(
+                      "\n",
+                      "# A wrapper starts etcd, so the agent reads etcd's variables from /proc.\n[Service]\n",
+                      "\nCapabilityBoundingSet=CAP_SYS_PTRACE\n")));
+    }
+  }
+
   private static String sandboxText() throws IOException {
     return Resources.toString(
         Resources.getResource(AgentUnit.class, SANDBOX), StandardCharsets.UTF_8);
@@ -86,6 +108,7 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
     if (machine.text(sandbox).equals(Optional.of(sandboxText()))) {
       Files.delete(machine.resolve(sandbox));
     }
+    Files.deleteIfExists(machine.resolve(OBSERVATION));
     Files.deleteIfExists(machine.resolve(PATH));
   }
 

@@ -64,6 +64,26 @@ public final class InstallationFinder {
     return member.get();
   }
 
+  /**
+   * As {@link #describe}, but takes the member on etcd's standard port if nothing else says which.
+   * Only for work that changes no member.
+   */
+  public MemberDescription describeMain(Optional<String> named)
+      throws IOException, InterruptedException {
+    try {
+      return describe(named);
+    } catch (InvalidConfigException e) {
+      List<MemberDescription> standard =
+          described.values().stream()
+              .filter(member -> member.installation().access().endpoint().matches(".*:2379/?"))
+              .toList();
+      if (standard.size() != 1 || !e.remedies().contains(RecoveryRemedy.NAME_INSTALLATION)) {
+        throw e;
+      }
+      return standard.get(0);
+    }
+  }
+
   /** As {@link #describe}. */
   public Installation find(Optional<String> named) throws IOException, InterruptedException {
     return describe(named).installation();

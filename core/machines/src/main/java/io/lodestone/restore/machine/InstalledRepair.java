@@ -22,9 +22,12 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
   private static final String SYSTEMD_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-  /** Fails with a hint unless a repair could use these settings of the agent. */
+  /**
+   * Returns the endpoints in the agent's settings. Fails with a hint unless a repair could use
+   * those.
+   */
   public interface SettingsCheck {
-    void require(Path file, Optional<String> cluster, Map<String, String> variables)
+    List<String> require(Path file, Optional<String> cluster, Map<String, String> variables)
         throws IOException;
   }
 
@@ -52,12 +55,17 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
       UnitFile unit =
           UnitFile.read(machine, name).orElseThrow(() -> reinstall(name + " is missing or masked"));
       requireProgram(unit);
-      Installation unused = new InstallationFinder(machine).find(Optional.of(etcdUnit));
+
       EtcdSettings flags = EtcdSettings.flags(unit.command());
-      if (flags.get("config").isPresent()) {
-        settings.require(
-            machine.resolve(flags.get("config").get()), flags.get("cluster"), unit.environment());
-      }
+      List<String> endpoints =
+          flags.get("config").isPresent()
+              ? settings.require(
+                  machine.resolve(flags.get("config").get()),
+                  flags.get("cluster"),
+                  unit.environment())
+              : List.of();
+      Installation unused =
+          new InstallationFinder(machine).forCluster(endpoints).find(Optional.of(etcdUnit));
     }
     requireLastCheckRan();
   }

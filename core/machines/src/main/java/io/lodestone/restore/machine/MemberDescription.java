@@ -5,6 +5,7 @@ import io.lodestone.settings.YamlFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,6 +163,11 @@ public record MemberDescription(
     return installation.member() instanceof SystemdService
         ? launch.command().stream().findFirst()
         : Optional.empty();
+  }
+
+  /** Whether one of these client or peer URLs is this member's. */
+  public boolean hasAnyUrl(Collection<String> urls) {
+    return ClusterAddresses.of(urls).includes(this);
   }
 
   /** Whether the member would drop all others when it starts. */

@@ -118,8 +118,7 @@ public final class MemberReceiver implements MemberHost {
   }
 
   private static void requireSuitable(Machine machine, Installation installation, String peerUrl) {
-    if (installation.kind() != Installation.Kind.SYSTEMD
-        || installation.walDirectory().isPresent()) {
+    if (!installation.supports(Operation.INSTALL) || installation.walDirectory().isPresent()) {
       throw new LodestoneException(
           "the member on "
               + machine.hostName()

@@ -26,14 +26,6 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   static final String FOLDER = "/etc/systemd/system/";
   static final String GUARD = "start-guard";
 
-  /** Fails with a hint unless the machine's etcd is a systemd unit that this user can change. */
-  public static RepairUnit of(AgentUnit agent, Optional<String> installation)
-      throws IOException, InterruptedException {
-    Installation found = new InstallationFinder(agent.machine()).find(installation);
-    found.platform().startHook(agent, found).requireInstallable();
-    return new RepairUnit(agent, found.member().name());
-  }
-
   @Override
   public void requireInstallable() throws IOException, InterruptedException {
     Installation found = new InstallationFinder(agent.machine()).find(Optional.of(etcdUnit));

@@ -72,6 +72,8 @@ final class StartGuardTest {
         "Environment='ARGS=--debug --data-dir /flags'",
         "Environment=D=/srv\nExecStart=\nExecStart=/usr/bin/etcd --data-dir=${D}/x",
         "Environment=ETCD_CONFIG_FILE=/etc/etcd.yaml",
+        "Environment=D=/srv\nExecStart=\nExecStart=/bin/bash -c \"GOMAXPROCS=$(nproc) /usr/bin/etcd --data-dir=\\\"${D}\\\"\"",
+        "ExecStart=\nExecStart=/bin/sh -c 'ETCD_DATA_DIR=/assigned exec /usr/bin/etcd'",
         "Environment=\nEnvironment=ETCD_NAME=m1\nWorkingDirectory=/work"
       })
   void findsDataWhereProgramDoesAndIgnoresFormerDirectory(String dropIn) throws Exception {
@@ -86,6 +88,16 @@ final class StartGuardTest {
     Installation found = new InstallationFinder(machine).find(Optional.of(UNIT));
     writeData(
         found.dataDirectory(), found.walDirectory().orElse(found.dataDirectory() + "/member/wal"));
+    assertThat(exitCodeAround(CRASH)).isZero();
+  }
+
+  @Test
+  void findsDataBehindWrapperByRecord() throws Exception {
+    MemberDescription member = new InstallationFinder(machine).describe(Optional.of(UNIT));
+    write(TEMPLATE, "[Service]\nExecStart=/opt/start-etcd\n");
+    assertThat(exitCodeAround(CRASH)).isEqualTo(7);
+
+    InstallationRecord.save(machine, member.asObserved(), "1f");
     assertThat(exitCodeAround(CRASH)).isZero();
   }
 

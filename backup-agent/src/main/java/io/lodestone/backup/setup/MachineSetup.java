@@ -1,0 +1,163 @@
+package io.lodestone.backup.setup;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.backup.files.InstallationRecorder;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.StartHook;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Sets a cluster's machines up around a {@link BackupSetup}: the agent's service, automatic repair,
+ * and the same on other machines. Checks what it can before the first backup. Immutable.
+ *
+ * @param settings the agent's file
+ * @param cluster the cluster's name in that file
+ * @param installation which member, if the machine has several
+ * @param environment the variables that the repository needs; they may be secret
+ * @param steps receives a sentence for each step
+ */
+public record MachineSetup(
+    Machine machine,
+    Path settings,
+    String cluster,
+    Optional<String> installation,
+    boolean autoRepair,
+    Map<String, String> environment,
+    Consumer<String> steps) {
+
+  /** The machines that get the same agent. */
+  public interface OtherHosts {
+    /** Returns, by host, a command that calls {@link MachineSetup#receive} there. */
+    Map<String, List<String>> commands() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Finds the cluster to back up. Fails with a hint if this machine has no member that is
+   * understood.
+   */
+  public LocalCluster findCluster() throws IOException, InterruptedException {
+    InstallationFinder finder = new InstallationFinder(machine);
+    MemberDescription member = finder.describeMain(installation);
+    LocalCluster local = LocalCluster.of(machine, member);
+    steps.accept("found etcd, set up by " + local.kind());
+    if (member.observed()) {
+      steps.accept(
+          "a wrapper starts it, so the agent's service is allowed to read other processes' variables (CAP_SYS_PTRACE)");
+    }
+    List<MemberDescription> all = installation.isEmpty() ? finder.all() : List.of();
+    all.stream()
+        .map(MemberDescription::name)
+        .filter(other -> !other.equals(member.name()))
+        .forEach(
+            other -> steps.accept("this backup is for " + member.name() + ", not for " + other));
+    return local;
+  }
+
+  /**
+   * Takes the first backup, writes the settings, and sets the machines up.
+   *
+   * @param service whether to start the agent here
+   */
+  public BackupSetup.Result create(BackupSetup backup, boolean service, OtherHosts others)
+      throws IOException, InterruptedException {
+    Optional<StartHook> hook =
+        autoRepair ? Optional.of(hookFor(backup.cluster())) : Optional.empty();
+    if (service) {
+      agent().requireInstallable();
+      backup.forService();
+    }
+    BackupSetup.Result result = backup.named(cluster).reportingTo(steps).run();
+    try {
+      if (hook.isPresent()) {
+        record(result.settings().source());
+      }
+      if (service) {
+        new AgentService(agent()).start(result, environment, steps);
+      }
+      if (hook.isPresent()) {
+        install(hook.get());
+      }
+      startOn(others);
+    } catch (LodestoneException e) {
+      remindOfKeyset(result);
+      throw e;
+    }
+    return result;
+  }
+
+  /** Adds automatic repair, or other machines, to existing settings. May be repeated. */
+  public void extend(OtherHosts others) throws IOException, InterruptedException {
+    if (autoRepair) {
+      ClientOptions source =
+          NamedCluster.read(settings, Optional.of(cluster), agentVariables()).source();
+      StartHook hook = hookFor(source);
+      record(source);
+      install(hook);
+    }
+    startOn(others);
+  }
+
+  /** Sets this machine up as one of the {@link OtherHosts}, and returns its name. */
+  public String receive(AgentDelivery.Bundle bundle) throws IOException, InterruptedException {
+    AgentDelivery.receive(machine, installation, bundle);
+    extend(Map::of);
+    return machine.hostName();
+  }
+
+  public void remindOfKeyset(BackupSetup.Result result) {
+    result
+        .keyset()
+        .ifPresent(
+            keys ->
+                steps.accept(
+                    "copy " + keys + " off this machine now: you cannot restore without it"));
+  }
+
+  private AgentUnit agent() {
+    return AgentUnit.of(machine, settings);
+  }
+
+  private Map<String, String> agentVariables() throws IOException {
+    return AgentVariables.beside(settings, environment).applyToProcess();
+  }
+
+  private StartHook hookFor(ClientOptions source) throws IOException, InterruptedException {
+    return RepairService.hookFor(agent(), installation, source);
+  }
+
+  /** A repair runs while etcd is down, so it needs the record even if no files are kept. */
+  private void record(ClientOptions source) {
+    new InstallationRecorder(machine, source, Clock.systemUTC()).update();
+  }
+
+  private void install(StartHook hook) throws IOException, InterruptedException {
+    RepairService.install(hook, cluster, environment);
+    steps.accept("installed " + hook.name() + ", which runs before each start of etcd");
+  }
+
+  private void startOn(OtherHosts others) throws IOException, InterruptedException {
+    for (Map.Entry<String, List<String>> host : others.commands().entrySet()) {
+      String hostName = AgentDelivery.send(settings, host.getKey(), host.getValue());
+      AgentDelivery.awaitKeptFiles(
+          new AgentConfigFile(settings, agentVariables()).read(), hostName);
+      steps.accept(host.getKey() + ": started " + AgentUnit.UNIT);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return cluster + " in " + settings;
+  }
+}
