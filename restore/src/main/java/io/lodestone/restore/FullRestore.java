@@ -1,12 +1,15 @@
 package io.lodestone.restore;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.auth.Bcrypt;
 import io.lodestone.etcdfile.wal.LeaseCheckpoints;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.UsedRevisions;
 import io.lodestone.restore.leases.LaterLog;
+import io.lodestone.restore.users.RootPasswordSink;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
@@ -40,6 +43,7 @@ public final class FullRestore {
   private RevisionBump bump = RevisionBump.NONE;
   private boolean resumable;
   private boolean privateParents;
+  private Optional<ByteString> rootPasswordHash = Optional.empty();
 
   FullRestore(Restore restore, RestoreTarget target) {
     this.restore = restore;
@@ -68,6 +72,15 @@ public final class FullRestore {
   /** Closes new folders above the target to other users. The target itself is always private. */
   public FullRestore withPrivateParents() {
     return with(copy -> copy.privateParents = true);
+  }
+
+  /**
+   * Gives the user root this password, if the source has that user.
+   *
+   * @param salt a random text; use the same one for all members of a cluster
+   */
+  public FullRestore withRootPassword(String password, String salt) {
+    return with(copy -> copy.rootPasswordHash = Optional.of(Bcrypt.DEFAULT.hash(password, salt)));
   }
 
   /** Checks the target, and returns {@link Restore#plan}. Writes nothing to the target. */
@@ -204,8 +217,12 @@ public final class FullRestore {
       folders.createFor(path);
     }
     try (RevisionSink sink = Interrupts.checked(() -> target.open(rules))) {
-      RevisionSink corrected =
+      RevisionSink withMembers =
           members.isPresent() ? new ReportedMembersSink(sink, members.get()) : sink;
+      RevisionSink corrected =
+          rootPasswordHash.isPresent()
+              ? new RootPasswordSink(withMembers, rootPasswordHash.get())
+              : withMembers;
       return Interrupts.checked(() -> new StreamTransfer(rows -> {}).run(source, corrected));
     }
   }
@@ -226,6 +243,7 @@ public final class FullRestore {
     copy.bump = bump;
     copy.resumable = resumable;
     copy.privateParents = privateParents;
+    copy.rootPasswordHash = rootPasswordHash;
     change.accept(copy);
     return copy;
   }

@@ -12,6 +12,7 @@ import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.restore.keys.KeyNotFoundException;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.leases.LaterLog;
+import io.lodestone.restore.users.RecordedUsers;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.leases.HolderChanges;
@@ -204,6 +205,13 @@ public final class Restore {
   /** Returns all that the source knows of its members. Reads only the beginning of a base. */
   public RecordedMembers recordedMembers() throws IOException, InterruptedException {
     return Interrupts.checked(() -> source.members(point, listener));
+  }
+
+  /** Returns the users at the point. Reads only the beginning of a base. */
+  public RecordedUsers recordedUsers() throws IOException, InterruptedException {
+    try (OpenedSource opened = Interrupts.checked(() -> open(Optional.empty()))) {
+      return RecordedUsers.read(opened);
+    }
   }
 
   /**

@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Replaces the data of a member that is stopped, and keeps the old data in a folder of its data
- * directory. Recoveries, rejoins and the operator all swap data by this class. It records its
- * progress in that folder, so after a kill at any step, another one with the same name continues.
+ * Replaces the data of a member that is stopped, and keeps the old data in a folder in or beside
+ * its data directory. Recoveries, rejoins and the operator all swap data by this class. It records
+ * its progress in that folder, so after a kill at any step, another one with the same name
+ * continues.
  *
  * <p>It holds the member's file locks while it moves data. So it fails if the member runs, also in
  * another container, and a member that starts meanwhile finds its log locked. Immutable.
@@ -95,7 +96,34 @@ public final class DataReplacement {
         DataSwap.of(machine, installation, aside), recordedElsewhere.orElse(Progress.NONE));
   }
 
-  /** Returns where the old data will be, relative to the data directory. */
+  /**
+   * Keeps the old data beside the data directory, where no start script erases them, if that place
+   * is writable and in this volume.
+   */
+  public DataReplacement keepingOldDataOn(Path volume) {
+    DataSwap data = swaps.get(0);
+    Path parent = DurableFiles.parent(data.directory());
+    boolean possible =
+        parent.startsWith(volume)
+            && !Files.isSymbolicLink(data.directory())
+            && (Files.notExists(parent) || Files.isWritable(parent));
+    return in(
+        DataSwap.besideOrIn(data.directory(), data.folder().getFileName().toString(), possible));
+  }
+
+  /** Uses this folder for the old and new content of the data directory. */
+  DataReplacement in(Path folder) {
+    List<DataSwap> moved = new ArrayList<>(swaps);
+    moved.set(0, swaps.get(0).withFolder(folder));
+    return new DataReplacement(moved, recordedElsewhere);
+  }
+
+  /** Returns where this replacement puts the old data. */
+  public Path oldData() {
+    return swaps.get(0).old();
+  }
+
+  /** Returns where the old data will be by default, relative to the data directory. */
   public static Path oldData(String name) {
     return DataSwap.ofAll(Path.of(""), folder(name)).old();
   }

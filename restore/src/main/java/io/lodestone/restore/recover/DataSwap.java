@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.etcdfile.member.MemberDataCheck;
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.machine.FileOwners;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
 
 /**
  * The renames by which a {@link DataReplacement} exchanges the content of one directory. Every move
- * may be repeated, and none replaces anything. Immutable.
+ * may be repeated, and none replaces any data. Immutable.
  *
  * @param folder for the old and new data; usually inside the directory, which may be a mount point
  * @param isData selects the entries of the directory that belong to the member's data
@@ -72,7 +73,23 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
     return new DataSwap(directory, outside ? beside : inside, name -> true, !outside);
   }
 
-  private static boolean canMoveOutOf(Machine machine, String path) {
+  /**
+   * Returns where a file or folder of ours goes if a start script may erase the data directory:
+   * beside that directory. One that an earlier run has made stays where it is.
+   *
+   * @param possible whether the place beside the directory is writable, and on its volume
+   */
+  static Path besideOrIn(Path directory, String name, boolean possible) {
+    Path beside = directory.resolveSibling(name);
+    Path inside = directory.resolve(name);
+    return possible && (Files.exists(beside) || Files.notExists(inside)) ? beside : inside;
+  }
+
+  DataSwap withFolder(Path other) {
+    return new DataSwap(directory, other, isData, guarded);
+  }
+
+  static boolean canMoveOutOf(Machine machine, String path) {
     Path directory = machine.resolve(path);
     Path parent = DurableFiles.parent(directory);
     if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
@@ -107,7 +124,7 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
             .withZone(ZoneOffset.UTC);
     Path directory = machine.resolve(installation.dataDirectory());
     Instant named = time;
-    while (Files.exists(directory.resolve(prefix + format.format(named)))) {
+    while (Files.exists(besideOrIn(directory, prefix + format.format(named), true))) {
       named = named.plusMillis(1);
     }
     return prefix + format.format(named);
@@ -190,19 +207,43 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
   }
 
   void setOldAside() throws IOException {
-    moveAll(directory, old(), false);
+    moveOut(old());
   }
 
   void installStaged() throws IOException {
-    moveAll(staged(), directory, true);
+    moveIn(staged());
   }
 
   void setNewAside() throws IOException {
-    moveAll(directory, folder().resolve("undone"), false);
+    moveOut(folder().resolve("undone"));
   }
 
   void bringOldBack() throws IOException {
-    moveAll(old(), directory, true);
+    moveIn(old());
+  }
+
+  /** Markers leave after the data and arrive before them, so data in use always have their own. */
+  private void moveOut(Path copy) throws IOException {
+    moveAll(directory, copy, false);
+    for (Path marker : BitnamiScripts.markers(directory)) {
+      moveMarker(marker, copy.resolve(marker.getFileName()));
+    }
+  }
+
+  private void moveIn(Path copy) throws IOException {
+    for (Path marker : BitnamiScripts.markers(directory)) {
+      moveMarker(copy.resolve(marker.getFileName()), marker);
+    }
+    moveAll(copy, directory, true);
+  }
+
+  private static void moveMarker(Path from, Path to) throws IOException {
+    if (Files.exists(from)) {
+      PrivateFiles.createDirectories(DurableFiles.parent(to));
+      Files.move(from, to, StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.syncDirectory(DurableFiles.parent(to));
+      DurableFiles.syncDirectory(DurableFiles.parent(from));
+    }
   }
 
   /**

@@ -3,13 +3,16 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.Findings;
 import io.lodestone.restore.repair.RepairJournal;
+import io.lodestone.revisions.files.InPlaceDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -135,9 +138,21 @@ record RepairFindings(
           running.stream().anyMatch(status -> possibleVoters(status.members()).size() > 1);
       return hasRun && severalVote ? Others.LACK_QUORUM : Others.SAY_NOTHING;
     }
-    return !hasRun && led.stream().anyMatch(this::expectsMember)
+    return !hasRun && (led.stream().anyMatch(this::expectsMember) || isAddedByScript(led))
         ? Others.AWAIT_FIRST_START
         : Others.HAVE_LEADER;
+  }
+
+  /** Whether this is a new pod, as after a scale-up, that its start script will add. */
+  private boolean isAddedByScript(List<PeerStatus> led) throws IOException {
+    Path directory = site.place().data();
+    return starting.scripts().filter(BitnamiScripts::addsEmptyMember).isPresent()
+        && !hadData()
+        && InPlaceDirectory.isFree(directory)
+        && led.stream()
+            .allMatch(
+                other ->
+                    !other.members().isEmpty() && other.members().stream().noneMatch(this::isOwn));
   }
 
   private boolean expectsMember(PeerStatus other) {

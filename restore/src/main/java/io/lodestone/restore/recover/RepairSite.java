@@ -16,12 +16,14 @@ import io.lodestone.restore.repair.RepairJournal;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.StartHistory;
 import io.lodestone.restore.repair.Volumes;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +41,15 @@ final class RepairSite {
   private final Scheduler time;
   private RepairJournal journal = RepairJournal.EMPTY;
 
+  /** Whether a start script may erase the data directory, and takes any file in it for data. */
+  private final boolean scripted;
+
   RepairSite(Machine machine, Installation installation, Scheduler time) {
+    this(machine, installation, time, false);
+  }
+
+  RepairSite(Machine machine, Installation installation, Scheduler time, boolean scripted) {
+    this.scripted = scripted;
     this.machine = machine;
     this.installation = installation;
     this.time = time;
@@ -65,9 +75,17 @@ final class RepairSite {
     return time.now();
   }
 
+  /** Returns where a file or folder of the repair lies on the data's volume. */
+  private Path onVolume(String name) {
+    return DataSwap.besideOrIn(
+        place().data(),
+        name,
+        scripted && DataSwap.canMoveOutOf(machine, installation.dataDirectory()));
+  }
+
   private Path journalFile() {
     return isContainer()
-        ? place().data().resolve(DataSwap.PREFIX + "journal.json")
+        ? onVolume(DataSwap.PREFIX + "journal.json")
         : machine.resolve(
             StateDirectory.PATH + "/repair-" + installation.member().name() + ".json");
   }
@@ -192,13 +210,13 @@ final class RepairSite {
 
   /** Fails with a hint if a swap that is not ours, such as the operator's, has moved the data. */
   void requireNoOtherSwap() throws IOException {
-    for (String aside : asides(DataSwap.PREFIX)) {
+    for (Path aside : asides(DataSwap.PREFIX, isContainer())) {
       // The folders of earlier releases record no progress.
-      if (!aside.startsWith(ASIDE)
+      if (!aside.getFileName().toString().startsWith(ASIDE)
           && swap(aside).progress() != DataReplacement.Progress.NONE
           && swap(aside).isHalfDone()) {
         throw new LodestoneException(
-            "an unfinished recovery has moved the data to " + aside,
+            "an unfinished recovery has moved the data to " + place().data().relativize(aside),
             "finish or undo that recovery");
       }
     }
@@ -206,20 +224,25 @@ final class RepairSite {
 
   long keptCopies() throws IOException {
     long copies = 0;
-    for (String aside : asides(ASIDE)) {
+    for (Path aside : asides(ASIDE, scripted)) {
       copies += swap(aside).hasMovedData() ? 1 : 0;
     }
     return copies;
   }
 
-  private List<String> asides(String prefix) throws IOException {
-    return Files.notExists(place().data())
-        ? List.of()
-        : InPlaceDirectory.content(place().data()).stream()
-            .filter(Files::isDirectory)
-            .map(folder -> folder.getFileName().toString())
-            .filter(name -> name.startsWith(prefix))
-            .toList();
+  private List<Path> asides(String prefix, boolean alsoBeside) throws IOException {
+    Path data = place().data();
+    List<Path> entries = new ArrayList<>();
+    if (!Files.notExists(data)) {
+      entries.addAll(InPlaceDirectory.content(data));
+    }
+    if (alsoBeside && Files.isReadable(DurableFiles.parent(data))) {
+      entries.addAll(InPlaceDirectory.content(DurableFiles.parent(data)));
+    }
+    return entries.stream()
+        .filter(entry -> entry.getFileName().toString().startsWith(prefix))
+        .filter(Files::isDirectory)
+        .toList();
   }
 
   /** Makes a directory on the data's volume, the only large one that a container has. */
@@ -236,24 +259,29 @@ final class RepairSite {
   DataReplacement begin(DataCondition data, long clusterId, String outcome) throws IOException {
     FileOwners.createDataDirectory(place().data(), installation.user());
     String aside = DataSwap.unusedAside(ASIDE, machine, installation, now());
+    DataReplacement swap = swap(onVolume(aside));
+    Path old =
+        Path.of(installation.dataDirectory())
+            .resolve(place().data().relativize(swap.oldData()))
+            .normalize();
     String text =
         "was repaired, because "
             + data.detail()
             + ". "
             + outcome
-            + (data.state() == DataCondition.State.MISSING
-                ? ""
-                : ". Its old data are in " + Path.of(installation.dataDirectory(), aside, "old"));
+            + (data.state() == DataCondition.State.MISSING ? "" : ". Its old data are in " + old);
     save(journal.attempting(aside, clusterId, note(text)));
-    return swap(aside);
+    return swap;
   }
 
   /** Returns the swap of the attempt that has not been reported. */
   Optional<DataReplacement> attemptedSwap() {
-    return journal.attempt().map(attempt -> swap(attempt.aside()));
+    return journal.attempt().map(attempt -> swap(onVolume(attempt.aside())));
   }
 
-  private DataReplacement swap(String aside) {
-    return DataReplacement.of(machine, installation, aside, Optional.empty());
+  private DataReplacement swap(Path folder) {
+    return DataReplacement.of(
+            machine, installation, folder.getFileName().toString(), Optional.empty())
+        .in(folder);
   }
 }

@@ -13,6 +13,8 @@ import io.lodestone.etcdfile.salvage.SalvageReport;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.machine.BitnamiScripts;
+import io.lodestone.restore.machine.EtcdSettings;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
@@ -62,6 +64,17 @@ record StartingEtcd(Machine machine, InstallationFinder finder, Installation ins
   @Override
   public boolean forcesNewCluster() {
     return finder.forcesNewCluster(installation);
+  }
+
+  @Override
+  public Optional<BitnamiScripts> scripts() {
+    return BitnamiScripts.of(new EtcdSettings(finder.settings(installation)));
+  }
+
+  @Override
+  public Optional<String> rootPassword() {
+    return BitnamiScripts.readRootPassword(
+        new EtcdSettings(finder.settings(installation)), machine);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.etcdfile.salvage.SalvageReport;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.machine.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,16 @@ interface StartingMember {
   boolean wouldJoin(long clusterId, long memberId);
 
   boolean forcesNewCluster();
+
+  /** Returns the scripts that run after the repair, and manage members too. */
+  default Optional<BitnamiScripts> scripts() {
+    return Optional.empty();
+  }
+
+  /** Returns root's password, if the member's container has it. */
+  default Optional<String> rootPassword() {
+    return Optional.empty();
+  }
 
   /** Returns a number that changes with etcd's settings. */
   int settingsHash();

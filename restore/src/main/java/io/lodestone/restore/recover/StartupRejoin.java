@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
@@ -64,11 +65,15 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryList
               + ", but the others have only "
               + cluster.revision());
     }
-    boolean removedByAttempt = found.site().journal().attemptedClusterIds().contains(id);
+    // Under Bitnami's scripts, every pod is meant to be a member, and their hook removes it at a
+    // stop.
+    boolean mayBeUnlisted =
+        found.starting().scripts().isPresent()
+            || found.site().journal().attemptedClusterIds().contains(id);
     if (!cluster
         .own()
         .map(own -> RemainingCluster.isAt(found.installation(), own) && !own.learner())
-        .orElse(removedByAttempt)) {
+        .orElse(mayBeUnlisted)) {
       throw refusal("cluster " + cluster.id() + " has no voter at this member's address");
     }
     if (cluster.voters().size() < 2) {
@@ -98,6 +103,9 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryList
           }
           newId.set(members.addVoter());
           members.writeEmptyLog(staged, newId.get());
+          if (found.starting().scripts().isPresent()) {
+            BitnamiScripts.writeMemberId(staged.data(), newId.get());
+          }
         });
     listener.rejoinStep(Rejoin.Step.REPLACE);
     swap.install();

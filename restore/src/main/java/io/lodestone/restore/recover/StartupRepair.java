@@ -13,6 +13,7 @@ import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.restore.repair.RepairJournal;
 import io.lodestone.restore.repair.RepairNote;
+import io.lodestone.restore.users.RecordedUsers;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,7 +67,12 @@ public final class StartupRepair {
     this.machine = machine;
     this.starting = starting;
     this.environment = environment;
-    this.site = new RepairSite(machine, starting.installation(), environment.scheduler());
+    this.site =
+        new RepairSite(
+            machine,
+            starting.installation(),
+            environment.scheduler(),
+            starting.scripts().isPresent());
   }
 
   /**
@@ -241,7 +247,7 @@ public final class StartupRepair {
     try {
       RecoveryHost.Survey unused =
           member.find(
-              new RecoveryHost.Setup(Optional.empty(), List.of(), access.login()),
+              new RecoveryHost.Setup(Optional.empty(), List.of(), login(access)),
               Optional.of(starting.installation()),
               Optional.empty());
       return member;
@@ -249,6 +255,22 @@ public final class StartupRepair {
       member.close();
       throw e;
     }
+  }
+
+  private MemberLogin login(Access access) {
+    MemberLogin given = access.login();
+    return given.user().isPresent()
+        ? given
+        : starting
+            .rootPassword()
+            .map(
+                password ->
+                    new MemberLogin(
+                        Optional.of(RecordedUsers.ROOT),
+                        password,
+                        given.certificateFile(),
+                        given.keyFile()))
+            .orElse(given);
   }
 
   private Result carryOut(

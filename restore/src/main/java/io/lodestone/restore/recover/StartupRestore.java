@@ -16,6 +16,7 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.recover.RepairBackup.Newest;
 import io.lodestone.restore.recover.StartingMember.Salvaged;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.users.RecordedUsers;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -225,7 +226,20 @@ record StartupRestore(RepairFindings found, RecoveryListener listener) {
         Optional.of(true));
   }
 
+  /** A release that was installed again has a new password, and its probes would fail for good. */
+  private void requireSameRootPassword(Choice choice) throws IOException, InterruptedException {
+    Optional<String> password =
+        found.starting().scripts().flatMap(any -> found.starting().rootPassword());
+    if (password.isPresent()
+        && choice.data().restore().recordedUsers().rejects(RecordedUsers.ROOT, password.get())) {
+      throw new LodestoneException(
+          "the pod's root password is not the one in the data to restore",
+          "put the old password into the release's Secret, or create an EtcdRestore with volumes.resetRootPassword: true");
+    }
+  }
+
   private void restore(Choice choice) throws IOException, InterruptedException {
+    requireSameRootPassword(choice);
     RepairSite site = found.site();
     RecoveryPlan plan = plan(choice);
     String name = plan.members().get(0).name();

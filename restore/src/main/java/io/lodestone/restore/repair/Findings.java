@@ -8,7 +8,10 @@ public interface Findings {
   /** What the other members say. */
   enum Others {
     HAVE_LEADER,
-    /** They have a leader and list this member as never started, and its settings lead to them. */
+    /**
+     * They have a leader and list this member as never started, and its settings lead to them. Or
+     * they do not list it yet, and its start script adds it.
+     */
     AWAIT_FIRST_START,
     /** None has a leader, but one knows that this member has run. */
     LACK_QUORUM,

@@ -80,7 +80,7 @@ public enum RepairDecision {
     if (found.keptCopies() >= LIMIT) {
       throw new LodestoneException(
               "earlier repairs have left " + LIMIT + " copies of old data",
-              "check the disk, and move lodestone-recover-auto-* out of the data directory; or repair it by hand")
+              "check the disk, and move lodestone-recover-auto-* off the data's volume; or repair it by hand")
           .remediedBy(byHand);
     }
     return repair;
