@@ -90,6 +90,7 @@ rules:
   - {apiGroups: [lodestone.io], resources: [etcdmigrations], verbs: [patch]} # the finalizer
   - {apiGroups: [""], resources: [events], verbs: [create]}
   - {apiGroups: [""], resources: [secrets], verbs: [get]} # by name, never as a list
+  - {apiGroups: [""], resources: [configmaps], verbs: [get]} # those with the settings of etcd's pods
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
   # Patched to admit a member of the store; deleted by a migration that disconnects clients.
   - {apiGroups: [""], resources: [pods], verbs: [get, list, patch, delete]}

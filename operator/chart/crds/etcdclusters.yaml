@@ -97,8 +97,9 @@ spec:
                   then be in kube-system.
                 type: boolean
               loginSecret:
-                description: A Secret with username and password, if authentication
-                  is enabled. Most jobs need the root role.
+                description: 'A Secret with password or etcd-root-password, and with
+                  username unless that is root. Most jobs need the root role. Default
+                  for a statefulSet: the Secret of its pods'' ETCD_ROOT_PASSWORD.'
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
               service:
@@ -137,13 +138,15 @@ spec:
                     type: string
                   peerUrl:
                     default: http://{pod}.{service}.{namespace}.svc:2380
-                    description: A member's exact --initial-advertise-peer-urls. Needed
-                      for restores into volumes and for new members.
+                    description: A member's exact --initial-advertise-peer-urls. With
+                      the default, the pods' settings decide, so it is needed only
+                      if a script computes them.
                     pattern: ^https?://[-a-z0-9.{}]*\{pod\}[-a-z0-9.{}]*:[0-9]+$
                     type: string
                   port:
                     default: 2379
-                    description: The port on which its pods serve clients.
+                    description: The port on which its pods serve clients. With the
+                      default, the pods' settings decide.
                     maximum: 65535.0
                     minimum: 1.0
                     type: integer
@@ -151,7 +154,8 @@ spec:
                 - name
                 type: object
               tls:
-                description: Connect to the members over TLS.
+                description: 'Connect to the members over TLS. Default for a statefulSet:
+                  the Secrets of its pods.'
                 properties:
                   secret:
                     description: A Secret with ca.crt, and with tls.crt and tls.key
@@ -238,6 +242,11 @@ spec:
                     name:
                       description: The member's name; empty if it has never started.
                       type: string
+                    peerUrls:
+                      description: Where the other members reach it.
+                      items:
+                        type: string
+                      type: array
                     ready:
                       description: Whether it responds at one of the endpoints.
                       type: boolean

@@ -207,6 +207,12 @@ spec:
                     - always
                     - ifLost
                     type: string
+                  resetRootPassword:
+                    default: false
+                    description: Give root the password that the pods, or else the
+                      EtcdCluster, have now, instead of the one in the backup. For
+                      a release that was installed again.
+                    type: boolean
                   runAsUser:
                     description: 'The user that owns the files. Default: the members''
                       runAsUser. Needed if their user is set only in their image,
@@ -370,8 +376,8 @@ spec:
                 description: Pending until the point is found and the target can be
                   written, then Restoring; Starting while members start on restored
                   volumes; Completed. Failed if the point lacks the selected keys,
-                  if the cluster is not lost, or if something else starts the members
-                  that the restore has stopped.
+                  if the cluster is not lost, if something else starts the members
+                  that the restore has stopped, or if they start with other data.
                 enum:
                 - Completed
                 - Failed

@@ -193,7 +193,7 @@ final class RestoredVolumesTest {
             "create this restore again");
     first.awaitEnd();
     assertThat(status("synced").phase).isEqualTo(RestorePhase.FAILED);
-    try (Stream<Path> files = Files.walk(dataDir("synced", 0))) {
+    try (Stream<Path> files = Files.walk(dataDir("synced", 0).getParent())) {
       assertThat(files)
           .contains(dataDir("synced", 0).resolve(OLD_FILE))
           .noneMatch(file -> file.endsWith("snap/db"));
@@ -427,7 +427,8 @@ final class RestoredVolumesTest {
   }
 
   private static MemberPods memberPods(String name) {
-    return new MemberPods(
+    return MemberPods.of(
+        client,
         get(StatefulSet.class, name),
         get(ClusterResource.class, name).getSpec().statefulSet().orElseThrow());
   }

@@ -18,6 +18,9 @@ public record AccessSettings(Map<String, String> values, Map<String, SecretEntry
   /** The setting with the file of the authority that is trusted. */
   public static final String AUTHORITY = "cacert";
 
+  /** The setting with the file of the login's password. */
+  public static final String PASSWORD = "password-file";
+
   public AccessSettings {
     values = Collections.unmodifiableMap(new TreeMap<>(values));
     files = Collections.unmodifiableMap(new TreeMap<>(files));

@@ -1,47 +1,36 @@
 package io.lodestone.operator.access;
 
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.EnvVarSource;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.restore.machine.MemberDescription;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Where the pods of a StatefulSet keep their data, as read from its template.
  *
- * @param mount the mount of a claim that holds {@code dataDir}
- * @param dataDir the data directory in the container; may have variables, such as {@code
+ * @param mount the mount of a claim that holds the data directory
+ * @param given the data directory, if it is not the pods'; may have variables, such as {@code
  *     $(POD_NAME)}
  */
-public record DataVolume(MemberPods pods, Container container, VolumeMount mount, String dataDir) {
+public record DataVolume(MemberPods pods, VolumeMount mount, Optional<String> given) {
   /**
    * Fails with a hint unless the data directory is in a volume claim.
    *
    * @param given the data directory, if it is not to be taken from the flags
    */
   public static DataVolume of(MemberPods pods, Optional<String> given) {
-    for (Container container : pods.set().getSpec().getTemplate().getSpec().getContainers()) {
-      Optional<String> dataDir = given.or(() -> flag(container, "data-dir"));
-      Optional<VolumeMount> mount =
-          container.getVolumeMounts().stream()
-              .filter(
-                  one ->
-                      dataDir.isPresent()
-                          && Path.of(dataDir.get()).normalize().startsWith(one.getMountPath()))
-              .max(Comparator.comparingInt(one -> one.getMountPath().length()))
-              .filter(one -> template(pods, one).isPresent());
-      if (mount.isPresent()) {
-        return new DataVolume(pods, container, mount.get(), dataDir.orElseThrow());
-      }
+    Optional<VolumeMount> mount =
+        dataDir(pods, given, 0)
+            .flatMap(pods.etcd().files()::mountOf)
+            .filter(one -> template(pods, one).isPresent());
+    if (mount.isPresent()) {
+      return new DataVolume(pods, mount.get(), given);
     }
+    pods.etcd().requireReadable();
     throw new ConditionException(
         "NoDataVolume",
         "no container of the StatefulSet "
@@ -58,45 +47,27 @@ public record DataVolume(MemberPods pods, Container container, VolumeMount mount
         .findFirst();
   }
 
-  /**
-   * The value of one of etcd's flags: in the arguments, in a script among them, or in its variable.
-   */
-  public Optional<String> flag(String name) {
-    return flag(container, name);
+  private static Optional<String> dataDir(MemberPods pods, Optional<String> given, int ordinal) {
+    PodEnvironment environment = pods.etcd().environment(pods.name(ordinal));
+    MemberDescription member = pods.etcd().describe(pods.name(ordinal));
+    return given
+        .map(path -> InlineScript.expand(environment.expand(path), environment.variables()))
+        .or(() -> member.settings().get("data-dir").map(member.paths()));
   }
 
-  private static Optional<String> flag(Container container, String name) {
-    String words =
-        String.join(" ", container.getCommand()) + " " + String.join(" ", container.getArgs());
-    Matcher flag =
-        Pattern.compile("(?:^|[\\s\"'])--?" + name + "(?:=|\\s+)[\"']?([^\\s\"';]+)")
-            .matcher(words);
-    String variable = "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
-    return flag.find()
-        ? Optional.of(flag.group(1))
-        : container.getEnv().stream()
-            .filter(one -> one.getName().equals(variable))
-            .findFirst()
-            .map(EnvVar::getValue);
+  public Container container() {
+    return pods.etcd().container();
+  }
+
+  /** The value of one of etcd's flags in the first pod, if it is known. */
+  public Optional<String> flag(String name) {
+    return pods.etcd().setting(pods.name(0), name);
   }
 
   /** A member's data directory, relative to the mount. Empty for the mount itself. */
   public Path relativeDataDir(int ordinal) {
-    String path = dataDir;
-    for (EnvVar variable : container.getEnv()) {
-      Optional<String> value =
-          Optional.ofNullable(variable.getValueFrom())
-              .map(EnvVarSource::getFieldRef)
-              .filter(field -> field.getFieldPath().equals("metadata.name"))
-              .map(field -> pods.name(ordinal))
-              .or(() -> Optional.ofNullable(variable.getValue()));
-      if (value.isPresent()) {
-        path =
-            path.replace("$(" + variable.getName() + ")", value.get())
-                .replace("${" + variable.getName() + "}", value.get());
-      }
-    }
-    if (path.contains("$") || mount.getSubPathExpr() != null) {
+    String path = dataDir(pods, given, ordinal).orElseThrow();
+    if (!EtcdContainer.isKnown(path) || mount.getSubPathExpr() != null) {
       throw new ConditionException(
           "NoDataVolume",
           "the data directory " + path + " or its mount uses a variable whose value is unknown",

@@ -9,18 +9,35 @@ import java.util.stream.Stream;
 
 /** Finds what else manages an object, and may undo the operator's changes to it. */
 public final class ManagerMarks {
+  private static final String HELM_RELEASE = "meta.helm.sh/release-name";
+
   /** The labels and annotations by which deployment tools mark their objects. */
   private static final List<String> MARKS =
       List.of(
-          "meta.helm.sh/release-name",
+          HELM_RELEASE,
           "argocd.argoproj.io/tracking-id",
           "kustomize.toolkit.fluxcd.io/name",
+          "helm.toolkit.fluxcd.io/name",
           "app.kubernetes.io/managed-by");
 
   private ManagerMarks() {}
 
   /** Returns the object's owner, or else the mark of a deployment tool. */
   public static Optional<String> first(ObjectMeta object) {
+    return all(object).findFirst();
+  }
+
+  /** The same, but without a plain Helm release, which acts only when a person upgrades it. */
+  public static Optional<String> firstAutomatic(ObjectMeta object) {
+    boolean release = object.getAnnotations().containsKey(HELM_RELEASE);
+    return all(object)
+        .filter(
+            mark ->
+                !(release && (mark.startsWith(HELM_RELEASE) || mark.endsWith("/managed-by=Helm"))))
+        .findFirst();
+  }
+
+  private static Stream<String> all(ObjectMeta object) {
     Stream<String> owners =
         object.getOwnerReferences().stream().map(owner -> owner.getKind() + " " + owner.getName());
     Stream<String> marks =
@@ -28,7 +45,7 @@ public final class ManagerMarks {
             .flatMap(entries -> entries.entrySet().stream())
             .filter(entry -> MARKS.contains(entry.getKey()))
             .map(entry -> entry.getKey() + "=" + entry.getValue());
-    return Stream.concat(owners, marks).findFirst();
+    return Stream.concat(owners, marks);
   }
 
   /** Returns the program that has set {@code spec.replicas}, as the API server has recorded it. */

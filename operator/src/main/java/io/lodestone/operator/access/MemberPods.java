@@ -1,5 +1,6 @@
 package io.lodestone.operator.access;
 
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetOrdinals;
@@ -8,7 +9,6 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdClusterSpec;
-import io.lodestone.settings.InvalidConfigException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,15 +16,31 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Knows the names and addresses of the members that a StatefulSet runs, by their ordinals. */
-public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spec) {
+public record MemberPods(
+    StatefulSet set, EtcdClusterSpec.StatefulSetMembers spec, EtcdContainer etcd) {
   /** The most members that the operator scales to, or restores. */
   public static final int MAX_MEMBERS = 7;
+
+  /** The name under which the API server records the operator's scaling. */
+  private static final String FIELD_MANAGER = "lodestone-scale";
+
+  public static MemberPods of(
+      KubernetesClient client, StatefulSet set, EtcdClusterSpec.StatefulSetMembers spec) {
+    return new MemberPods(set, spec, EtcdContainer.of(client, set));
+  }
+
+  /** Returns the number of pods; while there are none, that of the members in their settings. */
+  public int expectedMembers() {
+    return replicas() > 0
+        ? replicas()
+        : Math.max(1, etcd.settings().list("initial-cluster").size());
+  }
 
   public int replicas() {
     return set.getSpec().getReplicas();
   }
 
-  /** The name of a pod, and of its member. */
+  /** The name of a pod. */
   public String name(int ordinal) {
     int first =
         Optional.ofNullable(set.getSpec().getOrdinals())
@@ -37,27 +53,26 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
     return IntStream.range(0, replicas()).mapToObj(this::name).toList();
   }
 
+  /** The name that a pod gives its member, if that is its own; or else the pod's. */
+  public String memberName(int ordinal) {
+    Optional<String> stated = etcd.setting(name(ordinal), "name");
+    return stated
+        .filter(any -> !stated.equals(etcd.setting(name(ordinal + 1), "name")))
+        .orElse(name(ordinal));
+  }
+
+  public List<String> peerUrls(int ordinal) {
+    return new PodUrls(this, ordinal).peerUrls();
+  }
+
   public String peerUrl(int ordinal) {
-    return address(spec.peerUrl(), ordinal);
+    return peerUrls(ordinal).get(0);
   }
 
   List<String> endpoints() {
     return IntStream.range(0, replicas())
-        .mapToObj(ordinal -> address("{pod}.{service}.{namespace}.svc:" + spec.port(), ordinal))
+        .mapToObj(ordinal -> new PodUrls(this, ordinal).endpoint())
         .toList();
-  }
-
-  private String address(String template, int ordinal) {
-    String service = set.getSpec().getServiceName();
-    if (service == null || service.isEmpty()) {
-      throw new InvalidConfigException(
-          "the StatefulSet " + spec.name() + " has no serviceName, so its pods have no DNS names",
-          "specify the members with service or endpoints");
-    }
-    return template
-        .replace("{pod}", name(ordinal))
-        .replace("{service}", service)
-        .replace("{namespace}", set.getMetadata().getNamespace());
   }
 
   /** Whether each pod is created only when the one before it is ready. */
@@ -97,6 +112,18 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
                 ? "the podManagementPolicy OrderedReady waits for a pod that needs a quorum; "
                     + parallelHint()
                 : "kubectl describe statefulset " + spec.name() + " says why"));
+  }
+
+  /** Names the members that have no pod among {@code pods} whose etcd is ready. */
+  public List<String> unreadyAmong(List<Pod> pods) {
+    List<String> ready =
+        pods.stream().filter(this::hasReadyEtcd).map(pod -> pod.getMetadata().getName()).toList();
+    return names().stream().filter(name -> !ready.contains(name)).toList();
+  }
+
+  private boolean hasReadyEtcd(Pod pod) {
+    return pod.getStatus().getContainerStatuses().stream()
+        .anyMatch(one -> one.getName().equals(etcd.container().getName()) && one.getReady());
   }
 
   /** Whether a member has a pod, even one that terminates. The set's status may lag behind. */
@@ -148,7 +175,10 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
         .resource(set)
         .subresource("scale")
         .patch(
-            PatchContext.of(PatchType.JSON_MERGE),
+            new PatchContext.Builder()
+                .withPatchType(PatchType.JSON_MERGE)
+                .withFieldManager(FIELD_MANAGER)
+                .build(),
             client
                 .getKubernetesSerialization()
                 .asJson(
@@ -156,5 +186,25 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
                         "metadata",
                             Map.of("resourceVersion", set.getMetadata().getResourceVersion()),
                         "spec", Map.of("replicas", replicas))));
+  }
+
+  /**
+   * Gives up the ownership of {@code spec.replicas} that scaling has brought. A server-side apply
+   * of another number, as by Helm 4, would otherwise fail with a conflict.
+   */
+  public void releaseReplicas(KubernetesClient client) {
+    List<ManagedFieldsEntry> all = set.getMetadata().getManagedFields();
+    List<ManagedFieldsEntry> others =
+        all.stream().filter(entry -> !FIELD_MANAGER.equals(entry.getManager())).toList();
+    if (others.size() < all.size()) {
+      Map<String, Object> metadata =
+          Map.of(
+              "resourceVersion", set.getMetadata().getResourceVersion(), "managedFields", others);
+      client
+          .resource(set)
+          .patch(
+              PatchContext.of(PatchType.JSON_MERGE),
+              client.getKubernetesSerialization().asJson(Map.of("metadata", metadata)));
+    }
   }
 }

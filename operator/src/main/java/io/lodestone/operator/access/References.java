@@ -16,7 +16,6 @@ import io.lodestone.operator.crd.RepositorySpec;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.settings.InvalidConfigException;
-import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -77,7 +76,7 @@ public final class References {
     return cluster
         .getSpec()
         .statefulSet()
-        .map(spec -> new MemberPods(require(StatefulSet.class, spec.name()), spec));
+        .map(spec -> MemberPods.of(client, require(StatefulSet.class, spec.name()), spec));
   }
 
   /** How the operator itself connects to all members that a cluster has now. */
@@ -87,33 +86,29 @@ public final class References {
 
   /** The settings for all members that a cluster has now. */
   public AccessSettings cluster(ClusterResource cluster) throws IOException {
-    return cluster(cluster, endpoints(cluster));
+    Optional<MemberPods> pods = memberPods(cluster);
+    return new ClusterCredentials(this, cluster.getSpec(), pods)
+        .forEndpoints(endpoints(cluster, pods));
   }
 
   /** The TLS settings and the login of a cluster, for other servers with its data. */
   public AccessSettings cluster(ClusterResource cluster, List<String> endpoints)
       throws IOException {
-    EtcdClusterSpec spec = cluster.getSpec();
-    Map<String, String> values = new HashMap<>();
-    Map<String, SecretEntry> files = new HashMap<>();
-    values.put("endpoints", String.join(",", endpoints));
-    values.put("command-timeout", spec.commandTimeout());
-    if (spec.tls().isPresent()) {
-      Secret tls = require(Secret.class, spec.tls().get().secret());
-      secrets.find(tls, "ca.crt").ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
-      if (files.isEmpty() || tls.getData().containsKey("tls.crt")) {
-        files.put("cert", secrets.require(tls, "tls.crt"));
-        files.put("key", secrets.require(tls, "tls.key"));
-      }
-      spec.tls().get().serverName().ifPresent(name -> values.put("tls-server-name", name));
-    }
-    if (spec.loginSecret().isPresent()) {
-      Secret login = require(Secret.class, spec.loginSecret().get());
-      Path user = secrets.require(login, "username").file(secrets.root());
-      values.put("user", TextFile.secret(user, "username of " + spec.loginSecret().get()));
-      files.put("password-file", secrets.require(login, "password"));
-    }
-    return new AccessSettings(values, files);
+    // A standby outlives the StatefulSet.
+    Optional<MemberPods> pods =
+        cluster
+            .getSpec()
+            .statefulSet()
+            .flatMap(
+                spec ->
+                    find(StatefulSet.class, spec.name())
+                        .map(set -> MemberPods.of(client, set, spec)));
+    return new ClusterCredentials(this, cluster.getSpec(), pods).forEndpoints(endpoints);
+  }
+
+  /** Brings the file of a Secret's value up to date, and returns that entry. */
+  public SecretEntry fetch(SecretEntry entry) throws IOException {
+    return secrets.require(require(Secret.class, entry.secret()), entry.key());
   }
 
   public AccessSettings repository(RepositorySpec spec) throws IOException {
@@ -185,11 +180,10 @@ public final class References {
     return secrets.require(secret, KEYSET);
   }
 
-  private List<String> endpoints(ClusterResource cluster) {
+  private List<String> endpoints(ClusterResource cluster, Optional<MemberPods> pods) {
     EtcdClusterSpec spec = cluster.getSpec();
     List<String> endpoints =
-        memberPods(cluster)
-            .map(MemberPods::endpoints)
+        pods.map(MemberPods::endpoints)
             .or(() -> spec.service().map(this::behind))
             .orElseGet(() -> spec.kubeadm() ? staticPods() : spec.endpoints());
     if (endpoints.isEmpty()) {

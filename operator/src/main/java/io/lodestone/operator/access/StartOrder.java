@@ -47,7 +47,7 @@ public record StartOrder(DataVolume volume) {
   }
 
   private boolean isClientPort(HTTPGetAction get) {
-    int client = volume.pods().spec().port();
+    int client = new PodUrls(volume.pods(), 0).clientPort();
     return get.getPort().getValue().equals(client)
         || volume.container().getPorts().stream()
             .filter(port -> get.getPort().getValue().equals(port.getName()))

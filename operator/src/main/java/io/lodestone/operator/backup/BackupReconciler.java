@@ -16,6 +16,7 @@ import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.ResourceStatus;
+import io.lodestone.operator.restore.VolumeChecks;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.remedy.RepositoryRemedy;
@@ -63,6 +64,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     Assessment accepted = configure(resource);
     resource.setCondition(ACCEPTED, accepted);
     resource.setCondition(JOBS, operator.pods().secrets().checkIn(operator.references(resource)));
+    VolumeChecks.showIn(resource, operator.references(resource));
     RunningBackup backup = running.get(resource.key());
     if (backup != null && backup.state().state() == ClusterState.WRITING) {
       return showWriting(resource, backup) && accepted.holds() ? STEADY : SOON;

@@ -105,7 +105,8 @@ record ClusterHealth(
                         member.getName(),
                         Long.toHexString(member.getID()),
                         member.getIsLearner(),
-                        answers.containsKey(member.getID())))
+                        answers.containsKey(member.getID()),
+                        List.copyOf(member.getPeerURLsList())))
             .toList();
   }
 }

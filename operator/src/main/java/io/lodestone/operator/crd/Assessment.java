@@ -22,7 +22,11 @@ public record Assessment(boolean holds, String reason, String message) {
   }
 
   public static Assessment no(String reason, String message) {
-    return new Assessment(false, reason, message);
+    // Agents and Jobs pass etcd's refusal on as text, and know nothing of the resource's fields.
+    boolean lacksLogin =
+        message.contains("etcdserver: user name is empty") && !message.contains("loginSecret");
+    return new Assessment(
+        false, reason, lacksLogin ? message + "; set the EtcdCluster's loginSecret" : message);
   }
 
   /** A failure with its hint. A {@link ConditionException} keeps its own reason. */

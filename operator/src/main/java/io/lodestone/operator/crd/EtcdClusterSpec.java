@@ -34,10 +34,12 @@ public record EtcdClusterSpec(
             "The members are kubeadm's static pods. The resource must then be in kube-system.")
         @Default("false")
         boolean kubeadm,
-    @JsonPropertyDescription("Connect to the members over TLS.") Optional<Tls> tls,
     @JsonPropertyDescription(
-            "A Secret with username and password, if authentication is enabled. Most jobs"
-                + " need the root role.")
+            "Connect to the members over TLS. Default for a statefulSet: the Secrets of its pods.")
+        Optional<Tls> tls,
+    @JsonPropertyDescription(
+            "A Secret with password or etcd-root-password, and with username unless that is root."
+                + " Most jobs need the root role. Default for a statefulSet: the Secret of its pods' ETCD_ROOT_PASSWORD.")
         @Pattern(LodestoneResource.OBJECT_NAME)
         Optional<String> loginSecret,
     @JsonPropertyDescription("The timeout for each call to a member.") @Default("5s")
@@ -65,15 +67,16 @@ public record EtcdClusterSpec(
           @Required
           @Pattern(LodestoneResource.OBJECT_NAME)
           String name,
-      @JsonPropertyDescription("The port on which its pods serve clients.")
-          @Default("2379")
+      @JsonPropertyDescription(
+              "The port on which its pods serve clients. With the default, the pods' settings decide.")
+          @Default("" + StatefulSetMembers.DEFAULT_PORT)
           @Min(1)
           @Max(65535)
           int port,
       @JsonPropertyDescription(
-              "A member's exact --initial-advertise-peer-urls. Needed for restores into"
-                  + " volumes and for new members.")
-          @Default("http://{pod}.{service}.{namespace}.svc:2380")
+              "A member's exact --initial-advertise-peer-urls. With the default, the pods' settings"
+                  + " decide, so it is needed only if a script computes them.")
+          @Default(StatefulSetMembers.DEFAULT_PEER_URL)
           @Pattern("^https?://[-a-z0-9.{}]*\\{pod\\}[-a-z0-9.{}]*:[0-9]+$")
           String peerUrl,
       @JsonPropertyDescription(
@@ -81,7 +84,10 @@ public record EtcdClusterSpec(
                   + " members, one at a time, and replaces members that have lost their volume. It"
                   + " deletes the claims of removed members. 0 stops all pods and keeps their data.")
           @ValidationRule(value = "self in [0, 1, 3, 5, 7]", message = "must be 0, 1, 3, 5 or 7")
-          Optional<Integer> members) {}
+          Optional<Integer> members) {
+    public static final int DEFAULT_PORT = 2379;
+    public static final String DEFAULT_PEER_URL = "http://{pod}.{service}.{namespace}.svc:2380";
+  }
 
   /** The client's side of TLS. */
   public record Tls(

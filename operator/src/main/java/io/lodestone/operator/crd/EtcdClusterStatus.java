@@ -40,7 +40,12 @@ public final class EtcdClusterStatus extends RenewedStatus {
       @JsonPropertyDescription("The member's name; empty if it has never started.") String name,
       @JsonPropertyDescription("The member ID, in hexadecimal.") String id,
       @JsonPropertyDescription("Whether it is a non-voting member.") boolean learner,
-      @JsonPropertyDescription("Whether it responds at one of the endpoints.") boolean ready) {}
+      @JsonPropertyDescription("Whether it responds at one of the endpoints.") boolean ready,
+      @JsonPropertyDescription("Where the other members reach it.") List<String> peerUrls) {
+    public MemberEntry(String name, String id, boolean learner, boolean ready) {
+      this(name, id, learner, ready, List.of());
+    }
+  }
 
   /** One run of the inspections. */
   public record LastInspection(

@@ -127,7 +127,33 @@ public record EtcdRestoreSpec(
               "Leave out all leases, and delete their keys, such as locks and leader keys, in one"
                   + " further revision. Running clients then register and campaign again.")
           @Default("false")
-          boolean dropLeasedKeys) {
+          boolean dropLeasedKeys,
+      @JsonPropertyDescription(
+              "Give root the password that the pods, or else the EtcdCluster, have now, instead of"
+                  + " the one in the backup. For a release that was installed again.")
+          @Default("false")
+          boolean resetRootPassword) {
+    public IntoVolumes(
+        int members,
+        DataFormat format,
+        Optional<String> dataDir,
+        Optional<String> initialClusterToken,
+        boolean bumpRevision,
+        Optional<Long> runAsUser,
+        Optional<ReplacePolicy> replace,
+        boolean dropLeasedKeys) {
+      this(
+          members,
+          format,
+          dataDir,
+          initialClusterToken,
+          bumpRevision,
+          runAsUser,
+          replace,
+          dropLeasedKeys,
+          false);
+    }
+
     public IntoVolumes(
         int members,
         DataFormat format,

@@ -12,8 +12,8 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription(
       "Pending until the point is found and the target can be written, then Restoring;"
           + " Starting while members start on restored volumes; Completed. Failed if the"
-          + " point lacks the selected keys, if the cluster is not lost, or if something else starts the"
-          + " members that the restore has stopped.")
+          + " point lacks the selected keys, if the cluster is not lost, if something else starts the"
+          + " members that the restore has stopped, or if they start with other data.")
   public RestorePhase phase = RestorePhase.PENDING;
 
   @JsonPropertyDescription(

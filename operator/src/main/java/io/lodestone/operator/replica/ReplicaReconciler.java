@@ -63,11 +63,18 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
           "copies are served with TLS exactly if their cluster is",
           "give tlsSecret for a cluster with TLS, and for no other");
     }
+    if (resource.getSpec().tlsSecret().isPresent()
+        && cluster.getSpec().statefulSet().isPresent()
+        && cluster.getSpec().tls().isEmpty()) {
+      throw new InvalidConfigException(
+          "copies outlive the StatefulSet, so they cannot take their TLS settings from its pods",
+          "set the EtcdCluster's tls, or remove tlsSecret");
+    }
     AccessSettings ofCopies = references.cluster(cluster, List.of(objects.url(objects.host())));
 
     owned.create(objects.clientService());
     owned.create(objects.headlessService());
-    StatefulSet set = deploy(objects, cluster, references, members, ofCopies);
+    StatefulSet set = deploy(objects, references, members, ofCopies);
     resource.getStatus().endpoint = Optional.of(objects.url(objects.host()));
     List<ClientOptions> copies = copies(objects, ofCopies.toCluster(references.secrets().root()));
     boolean follows = resource.getSpec().standby().isEmpty() && !resource.getStatus().promoted;
@@ -101,7 +108,6 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
    */
   private StatefulSet deploy(
       ReplicaObjects objects,
-      ClusterResource cluster,
       References references,
       Optional<AccessSettings> members,
       AccessSettings ofCopies)
@@ -120,7 +126,10 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
     String loginVersion =
         repository
             .map(RepositorySpec::credentialsSecret)
-            .orElseGet(cluster.getSpec()::loginSecret)
+            .orElseGet(
+                () ->
+                    Optional.ofNullable(flags.files().get(AccessSettings.PASSWORD))
+                        .map(SecretEntry::secret))
             .map(name -> references.require(Secret.class, name).getMetadata().getResourceVersion())
             .orElse("none");
     return objects

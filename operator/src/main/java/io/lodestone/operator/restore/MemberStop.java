@@ -48,7 +48,8 @@ final class MemberStop {
   /** Sets the condition that says whether something else is likely to start the members. */
   void warnOfManager() {
     // The chart leaves the number of its store's pods to the operator.
-    Optional<String> manager = ManagerMarks.first(set()).filter(any -> !volumes.growsByItself());
+    Optional<String> manager =
+        ManagerMarks.firstAutomatic(set()).filter(any -> !volumes.growsByItself());
     resource.setCondition(
         "StopIsSafe",
         manager

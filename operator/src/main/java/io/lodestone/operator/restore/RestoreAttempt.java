@@ -4,6 +4,8 @@ import io.lodestone.api.KeyText;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.EtcdDatabase;
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationStatus;
@@ -12,6 +14,7 @@ import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.job.JobChannel;
+import io.lodestone.restore.FullRestore;
 import io.lodestone.restore.PartialRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreListener;
@@ -24,6 +27,7 @@ import io.lodestone.restore.keys.KeyNotFoundException;
 import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.recover.DataReplacement;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.revisions.files.DurableFiles;
@@ -135,6 +139,7 @@ final class RestoreAttempt {
     if (free) {
       write(target, rows);
     }
+    writeMarkers(volume, mounts.dataDirectory(volume));
     progress.revision = progress.hash.map(EtcdRestoreStatus.ExpectedHash::revision);
   }
 
@@ -143,9 +148,11 @@ final class RestoreAttempt {
     Path dataDir = mounts.dataDirectory(volume);
     DataReplacement data =
         switch (volume.format()) {
-          case ETCD -> DataReplacement.ofEtcd(dataDir, replacement.name());
+          case ETCD ->
+              DataReplacement.ofEtcd(dataDir, replacement.name()).keepingOldDataOn(mounts.volume());
           case STORE -> DataReplacement.ofStore(dataDir, replacement.name());
         };
+    progress.oldData = Optional.of(dataDir.relativize(data.oldData()).toString());
     SwapGate gate = new SwapGate(job, progress);
     gate.requireNotRevoked();
     claim(volume.member());
@@ -159,6 +166,7 @@ final class RestoreAttempt {
     data.run(
         staged -> {
           write(target(volume, staged), rows);
+          writeMarkers(volume, staged);
           try {
             gate.await();
           } catch (ConditionException e) {
@@ -186,11 +194,16 @@ final class RestoreAttempt {
             progress.holders = Optional.of(HolderReport.of(changes));
           }
         };
-    RestoreResult read =
+    FullRestore toFile =
         (volume.dropLeasedKeys() ? restore.withoutLeasedKeys() : restore)
             .reportingTo(listener)
             .into(RestoreTarget.snapshotFile(stateFile()))
-            .withBump(RevisionBump.of(volume.bumpRevisions()))
+            .withBump(RevisionBump.of(volume.bumpRevisions()));
+    RestoreResult read =
+        volume
+            .rootPassword()
+            .map(root -> toFile.withRootPassword(root.entry().read(mounts.secrets()), root.salt()))
+            .orElse(toFile)
             .run();
     progress.hash = Optional.of(hash(stateFile()));
     return read.transfer().records();
@@ -209,6 +222,19 @@ final class RestoreAttempt {
         .into(target)
         .withPrivateParents()
         .run();
+  }
+
+  private static void writeMarkers(RestoreTask.MemberVolume volume, Path directory)
+      throws IOException {
+    if (volume.bitnamiScripts()) {
+      ClusterSpec cluster = volume.cluster();
+      MemberSpec own =
+          cluster.members().stream()
+              .filter(one -> one.name().equals(volume.member()))
+              .findFirst()
+              .orElseThrow();
+      BitnamiScripts.writeMemberId(directory, cluster.memberId(own));
+    }
   }
 
   private Path stateFile() {

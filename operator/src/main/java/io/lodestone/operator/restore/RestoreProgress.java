@@ -33,6 +33,9 @@ final class RestoreProgress {
   /** Whether the restored data are in the volume, beside the old data that they will replace. */
   @JsonProperty boolean staged;
 
+  /** Where the old data go, relative to the data directory. */
+  @JsonProperty Optional<String> oldData = Optional.empty();
+
   /** Why the last attempt has failed, until the next one makes progress. */
   @JsonProperty Optional<Assessment> failure = Optional.empty();
 

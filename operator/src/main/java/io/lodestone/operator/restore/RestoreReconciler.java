@@ -7,6 +7,7 @@ import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.access.PodProblems;
 import io.lodestone.operator.access.References;
+import io.lodestone.operator.access.StartScript;
 import io.lodestone.operator.control.BackgroundCalls;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.ResourceReconciler;
@@ -21,7 +22,6 @@ import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.operator.job.WorkerJob;
 import io.lodestone.restore.keys.KeySelection;
-import io.lodestone.restore.recover.DataReplacement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -42,6 +42,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
   private static final String DRY_RUN = "dry-run";
 
   private final BackgroundCalls<RestorePoints.Found> points = backgroundCalls("PlanningFailed");
+  private final BackgroundCalls<BackupComparison> backups = backgroundCalls("PlanningFailed");
   private final BackgroundCalls<QuorumCheck> quorums = backgroundCalls("MembersUnreachable");
   private final BackgroundCalls<HashCheck> checks = backgroundCalls("Starting");
 
@@ -68,21 +69,59 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     if (status.point.isEmpty()) {
       return plan(resource);
     }
-    boolean replaces =
-        resource.getSpec().volumes().flatMap(EtcdRestoreSpec.IntoVolumes::replace).isPresent();
-    return replaces && status.stopsMembers.isEmpty() ? takeOver(resource) : restore(resource);
+    if (resource.getSpec().volumes().isPresent() && status.stopsMembers.isEmpty()) {
+      VolumeJobs volumes = VolumeJobs.of(operator, resource, cluster(resource));
+      new MemberStop(volumes).warnOfManager();
+      volumes.requirePossible(repository(resource));
+      if (!compareWithBackup(resource, volumes)) {
+        return SOON;
+      }
+      if (volumes.replaces()) {
+        return takeOver(resource, volumes);
+      }
+    }
+    return restore(resource);
+  }
+
+  /**
+   * Returns whether the backup's members and users suit the pods. If not yet, the status says why.
+   */
+  private boolean compareWithBackup(RestoreResource resource, VolumeJobs volumes)
+      throws IOException {
+    AccessSettings access = repository(resource);
+    RepositorySettings repository =
+        access.toRepository(operator.references(resource).secrets().root());
+    RestorePoint point = resource.getStatus().point.orElseThrow();
+    LoginCheck logins = volumes.logins();
+    var reply =
+        backups.latest(
+            resource,
+            List.of(access, point, logins),
+            found -> ENDED,
+            () ->
+                BackupComparison.read(
+                    repository, point, logins, volumes.spec().resetRootPassword()));
+    if (reply.value().isEmpty()) {
+      resource.setReady(
+          reply
+              .failure()
+              .orElse(Assessment.no("Planning", "reading the backup's members and users")));
+      return false;
+    }
+    BackupComparison backup = reply.value().get();
+    volumes.checks().requireMatch(backup.members());
+    resource.setCondition(LoginCheck.CONDITION, backup.lockout().orElse(backup.login()));
+    backup.lockout().ifPresent(resource::setReady);
+    return backup.lockout().isEmpty();
   }
 
   /**
    * Decides once whether the members may be stopped. A restore that went on waiting for a loss
    * would some day answer a short outage with an old point.
    */
-  private Duration takeOver(RestoreResource resource) throws IOException {
+  private Duration takeOver(RestoreResource resource, VolumeJobs volumes) throws IOException {
     EtcdRestoreStatus status = resource.getStatus();
-    ClusterResource cluster = cluster(resource);
-    VolumeJobs volumes = VolumeJobs.of(operator, resource, cluster);
-    new MemberStop(volumes).warnOfManager();
-    volumes.requireReplaceable(repository(resource));
+    ClusterResource cluster = volumes.checks().cluster();
     MemberPods pods = volumes.volume().pods();
     if (volumes.spec().replace().orElseThrow() == ReplacePolicy.IF_LOST && pods.replicas() > 0) {
       ClientOptions options = operator.references(resource).connection(cluster);
@@ -112,7 +151,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       check.requireConclusive(pods, pods.pods(operator.client()));
     }
     status.stopsMembers = Optional.of(true);
-    status.oldData = Optional.of(DataReplacement.oldData(volumes.replacementName()).toString());
+    status.oldData = Optional.of(volumes.oldData().toString());
     resource.setReady(Assessment.no("Stopping", "stopping the members for " + describe(resource)));
     return AT_ONCE;
   }
@@ -206,6 +245,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     RestoreProgress slowest =
         Collections.min(reports, Comparator.comparingInt(report -> report.percent));
     status.percent = slowest.percent;
+    status.oldData = reports.get(0).oldData.or(() -> status.oldData);
     status.reachedRevision = slowest.revision;
     if (reports.stream().allMatch(report -> report.complete)) {
       written(resource, slowest);
@@ -311,6 +351,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
                     + volumes.members()
                     + ", also in what manages it"));
       } else {
+        // The release may have been upgraded since the first check.
+        new StartScript(pods).requireSafeFullRestart(volumes.members());
         pods.scale(operator.client(), volumes.members());
         resource.getStatus().scaledTo = Optional.of(volumes.members());
         resource.setReady(
@@ -320,10 +362,22 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     }
     ClientOptions options = operator.references(resource).connection(cluster);
     EtcdRestoreStatus.ExpectedHash expected = resource.getStatus().hashKv.orElseThrow();
+    List<String> unready = List.of();
+    if (!volumes.growsByItself()) {
+      pods.releaseReplicas(operator.client());
+      unready = pods.unreadyAmong(pods.pods(operator.client()));
+    }
+    // The first answer may precede a compaction, but it may also come from a script's trial start.
     var reply =
-        checks.latest(resource, options, check -> ENDED, () -> HashCheck.of(options, expected));
+        checks.latest(
+            resource,
+            List.of(options, unready.isEmpty()),
+            check -> ENDED,
+            () -> HashCheck.of(options, expected));
     reply.failure().ifPresent(failure -> resource.setReady(podProblem(pods).orElse(failure)));
-    reply.value().ifPresent(check -> checked(resource, check));
+    if (reply.value().isPresent()) {
+      checked(resource, reply.value().get(), pods, unready);
+    }
     return SOON;
   }
 
@@ -341,22 +395,33 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
         .or(() -> members.missingAmong(pods).map(text -> Assessment.no("Starting", text)));
   }
 
-  private static void checked(RestoreResource resource, HashCheck check) {
-    switch (check) {
-      case EQUAL -> proved(resource);
-      case TOO_LATE ->
-          complete(resource, "the members compacted before they could be compared with ");
-      case DIFFERENT -> {
-        resource.getStatus().phase = RestorePhase.COMPLETED;
-        resource.getStatus().hashKvEqual = Optional.of(false);
-        resource.setReady(
-            Assessment.no(
-                "HashDiffers",
-                "the members do not hold "
-                    + describe(resource)
-                    + "; check volumes.dataDir and volumes.format, and restore again into new"
-                    + " volumes"));
-      }
+  private void checked(
+      RestoreResource resource, HashCheck check, MemberPods pods, List<String> unready) {
+    EtcdRestoreStatus status = resource.getStatus();
+    if (check != HashCheck.TOO_LATE) {
+      status.hashKvEqual = Optional.of(check == HashCheck.EQUAL);
+    }
+    if (check == HashCheck.DIFFERENT) {
+      status.phase = RestorePhase.FAILED;
+      resource.setReady(
+          Assessment.no(
+              "HashDiffers",
+              "the members do not hold "
+                  + describe(resource)
+                  + "; see in their logs whether a start script has replaced the data, check"
+                  + " volumes.dataDir and volumes.format, and restore again"));
+    } else if (!unready.isEmpty()) {
+      resource.setReady(
+          podProblem(pods)
+              .orElse(
+                  Assessment.no(
+                      "Starting",
+                      "the members respond; waiting for the readiness probe of "
+                          + String.join(", ", unready))));
+    } else if (status.hashKvEqual.isPresent()) {
+      proved(resource);
+    } else {
+      complete(resource, "the members compacted before they could be compared with ");
     }
   }
 

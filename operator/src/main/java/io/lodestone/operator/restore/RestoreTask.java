@@ -2,6 +2,7 @@ package io.lodestone.operator.restore;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.operator.access.AccessSettings;
+import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.restore.recover.DataReplacement;
@@ -24,6 +25,7 @@ record RestoreTask(
    * The data directory of one member.
    *
    * @param dataDir its path in the worker's pod
+   * @param bitnamiScripts whether they start the member, and need their marker files
    */
   record MemberVolume(
       String dataDir,
@@ -32,7 +34,16 @@ record RestoreTask(
       ClusterSpec cluster,
       long bumpRevisions,
       boolean dropLeasedKeys,
-      Optional<Replacement> replacement) {}
+      Optional<Replacement> replacement,
+      boolean bitnamiScripts,
+      Optional<RootPassword> rootPassword) {}
+
+  /**
+   * The password that root gets instead of the backup's.
+   *
+   * @param salt the same for all volumes, so that the members store the same hash
+   */
+  record RootPassword(SecretEntry entry, String salt) {}
 
   /**
    * How data that are in the volume are put aside.

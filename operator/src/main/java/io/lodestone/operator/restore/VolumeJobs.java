@@ -11,13 +11,12 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
-import io.lodestone.api.Quantities;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
-import io.lodestone.operator.access.StartOrder;
+import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.ClusterResource;
@@ -28,8 +27,12 @@ import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.operator.job.WorkerJob;
 import io.lodestone.restore.RevisionBump;
+import io.lodestone.restore.recover.DataReplacement;
 import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,11 +42,7 @@ import java.util.stream.Stream;
 /**
  * Starts one Job for each volume of a StatefulSet that is restored. Confined to one reconciliation.
  */
-record VolumeJobs(
-    OperatorContext operator,
-    RestoreResource resource,
-    EtcdRestoreSpec.IntoVolumes spec,
-    DataVolume volume) {
+record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChecks checks) {
 
   static VolumeJobs of(
       OperatorContext operator, RestoreResource resource, ClusterResource cluster) {
@@ -58,12 +57,16 @@ record VolumeJobs(
                         "the EtcdCluster " + cluster.name() + " has no statefulSet",
                         "only a StatefulSet's volumes can be restored"));
     DataVolume volume = DataVolume.of(pods, spec.dataDir());
-    if (volume.flag("wal-dir").isPresent()) {
-      throw new InvalidConfigException(
-          "the members keep their WAL in a separate --wal-dir",
-          "remove that flag, or restore into the running cluster");
-    }
-    return new VolumeJobs(operator, resource, spec, volume);
+    return new VolumeJobs(
+        operator, resource, new VolumeChecks(operator.references(resource), cluster, spec, volume));
+  }
+
+  EtcdRestoreSpec.IntoVolumes spec() {
+    return checks.spec();
+  }
+
+  DataVolume volume() {
+    return checks.volume();
   }
 
   static String suffix(int ordinal) {
@@ -72,20 +75,20 @@ record VolumeJobs(
 
   /** Whether this is the chart's store, whose other members the operator adds. */
   boolean growsByItself() {
-    return volume.pods().spec().members().isPresent();
+    return checks.growsByItself();
   }
 
   int members() {
-    return growsByItself() ? 1 : spec.members();
+    return checks.members();
   }
 
   private DataFormat format() {
-    return growsByItself() ? DataFormat.STORE : spec.format();
+    return checks.format();
   }
 
   /** Whether the restore stops the members, and puts their data aside. */
   boolean replaces() {
-    return spec.replace().isPresent();
+    return spec().replace().isPresent();
   }
 
   /** Sorts by time, and differs between two restores of the same name. */
@@ -95,24 +98,32 @@ record VolumeJobs(
         + resource.name();
   }
 
+  /**
+   * Returns where the workers will put the old data if they may, relative to the data directory.
+   */
+  Path oldData() {
+    boolean beside =
+        format() == DataFormat.ETCD && !volume().relativeDataDir(0).equals(Path.of(""));
+    return Path.of(beside ? ".." : "").resolve(DataReplacement.oldData(replacementName()));
+  }
+
   /** Fails on all that is known to keep the restore from its end, before a member is stopped. */
-  void requireReplaceable(AccessSettings repository) {
-    int running = volume.pods().replicas();
-    if (!growsByItself() && running > 0 && running != members()) {
-      throw new ConditionException(
-          "MemberCountDiffers",
-          "the StatefulSet has "
-              + Quantities.count(running, "member")
-              + ", but the restore would write "
-              + members(),
-          "create it again with volumes.members: " + running + ", or scale the StatefulSet to 0");
+  void requirePossible(AccessSettings repository) throws IOException {
+    resource.setCondition("StartScriptIsSafe", checks.assessStartScript());
+    if (replaces()) {
+      checks.requireReplaceable();
+    } else {
+      checks.requireStartable();
     }
-    volume.pods().requireRetainedClaims();
-    new StartOrder(volume).requireNoDeadlock(members());
-    requireNoOldClaim();
-    WorkerJob job = WorkerJob.of(operator, resource, suffix(0));
-    PodTemplateSpec unusedPod = pod(job, repository, 0); // fails if its user is unknown
-    RestoreTask unusedTask = task(repository, 0); // or its directory
+    RestoreTask unused = task(repository, rootPassword(), 0); // fails if two members share a URL
+  }
+
+  LoginCheck logins() throws IOException {
+    return LoginCheck.of(checks.references(), checks.cluster(), volume().pods());
+  }
+
+  private Optional<SecretEntry> rootPassword() throws IOException {
+    return spec().resetRootPassword() ? Optional.of(logins().root().entry()) : Optional.empty();
   }
 
   /** Looks up the Job of each volume, by its ordinal. They need not exist. */
@@ -126,25 +137,27 @@ record VolumeJobs(
    * Creates or updates the Jobs. Fails while members run on the volumes, or if the members could
    * not start on what the Jobs write.
    */
-  void ensure(SortedMap<Integer, WorkerJob> jobs, AccessSettings repository, MemberStop stop) {
+  void ensure(SortedMap<Integer, WorkerJob> jobs, AccessSettings repository, MemberStop stop)
+      throws IOException {
+    Optional<SecretEntry> password = rootPassword();
     List<PolicyRule> rules =
         replaces()
-            ? List.of(WorkerJob.rule(StatefulSet.class, volume.pods().spec().name(), "get"))
+            ? List.of(WorkerJob.rule(StatefulSet.class, volume().pods().spec().name(), "get"))
             : List.of();
     jobs.forEach(
         (ordinal, job) -> {
           if (job.exists()) {
             stop.require();
-            job.update(task(repository, ordinal), rules);
+            job.update(task(repository, password, ordinal), rules);
             return;
           }
           // First what the user has to know before stopping the members and deleting their claims.
-          new StartOrder(volume).requireNoDeadlock(members());
-          PodTemplateSpec pod = pod(job, repository, ordinal);
+          checks.requireStartable();
+          PodTemplateSpec pod = pod(job, repository, password, ordinal);
           stop.require();
-          requireNoOldClaim();
+          checks.requireNoOldClaim();
           ensureClaim(ordinal);
-          job.ensure(task(repository, ordinal), pod, rules);
+          job.ensure(task(repository, password, ordinal), pod, rules);
         });
   }
 
@@ -182,30 +195,15 @@ record VolumeJobs(
     return job;
   }
 
-  private void requireNoOldClaim() {
-    if (emptiesOthers()) {
-      return;
-    }
-    // Old members that start beside restored ones would outvote them, or serve other data.
-    for (int ordinal = members(); ordinal < MemberPods.MAX_MEMBERS; ordinal++) {
-      if (claim(ordinal).isPresent()) {
-        throw new ConditionException(
-            "OldClaim",
-            "the claim " + volume.claimName(ordinal) + " may hold a member of the old cluster",
-            "delete it");
-      }
-    }
-  }
-
   /** The claim belongs to the StatefulSet, and outlasts the restore. */
   private void ensureClaim(int ordinal) {
     Optional<PersistentVolumeClaim> claim = claim(ordinal);
     if (claim.isEmpty()) {
-      operator.client().resource(volume.claim(ordinal)).create();
+      operator.client().resource(volume().claim(ordinal)).create();
     } else if (claim.get().isMarkedForDeletion()) {
       throw new ConditionException(
           "OldClaim",
-          "the claim " + volume.claimName(ordinal) + " is being deleted",
+          "the claim " + volume().claimName(ordinal) + " is being deleted",
           "that completes once no pod uses it");
     }
   }
@@ -213,35 +211,39 @@ record VolumeJobs(
   private Optional<PersistentVolumeClaim> claim(int ordinal) {
     return operator
         .references(resource)
-        .find(PersistentVolumeClaim.class, volume.claimName(ordinal));
+        .find(PersistentVolumeClaim.class, volume().claimName(ordinal));
   }
 
-  private RestoreTask task(AccessSettings repository, int ordinal) {
-    MemberPods pods = volume.pods();
+  private RestoreTask task(AccessSettings repository, Optional<SecretEntry> password, int ordinal) {
+    MemberPods pods = volume().pods();
     EtcdRestoreStatus.RestorePoint point = resource.getStatus().point.orElseThrow();
     ClusterSpec cluster =
         new ClusterSpec(
-            spec.initialClusterToken()
-                .or(() -> volume.flag("initial-cluster-token"))
+            spec()
+                .initialClusterToken()
+                .or(() -> volume().flag("initial-cluster-token"))
                 .orElse("etcd-cluster"),
             IntStream.range(0, members())
-                .mapToObj(one -> new MemberSpec(pods.name(one), List.of(pods.peerUrl(one))))
+                .mapToObj(one -> new MemberSpec(pods.memberName(one), pods.peerUrls(one)))
                 .toList());
     RestoreTask.MemberVolume target =
         new RestoreTask.MemberVolume(
-            PodTemplates.DATA.resolve(volume.relativeDataDir(ordinal)).toString(),
+            PodTemplates.DATA.resolve(volume().relativeDataDir(ordinal)).toString(),
             format(),
-            pods.name(ordinal),
+            pods.memberName(ordinal),
             cluster,
-            spec.bumpRevision() ? bumpOf(point) : 0,
-            spec.dropLeasedKeys(),
-            spec.replace().map(any -> replacement(ordinal)));
+            spec().bumpRevision() ? bumpOf(point) : 0,
+            spec().dropLeasedKeys(),
+            spec().replace().map(any -> replacement(ordinal)),
+            pods.etcd().scripts().isPresent(),
+            password.map(
+                entry -> new RestoreTask.RootPassword(entry, resource.getMetadata().getUid())));
     return new RestoreTask(
         repository, point, Optional.empty(), Optional.empty(), Optional.of(target));
   }
 
   private RestoreTask.Replacement replacement(int ordinal) {
-    String set = volume.pods().spec().name();
+    String set = volume().pods().spec().name();
     return new RestoreTask.Replacement(
         replacementName(),
         ordinal >= members(),
@@ -255,11 +257,17 @@ record VolumeJobs(
         .orElseGet(() -> RevisionBump.AUTO.revisions(point.leftOutRevisions()));
   }
 
-  private PodTemplateSpec pod(WorkerJob job, AccessSettings repository, int ordinal) {
-    PodTemplateSpec pod = job.pod(RestoreWorker.KIND, List.of(repository));
-    PodTemplates.mountClaim(pod, volume.claimName(ordinal)).setSubPath(volume.mount().getSubPath());
-    PodSpec members = volume.pods().set().getSpec().getTemplate().getSpec();
-    VolumeOwner owner = VolumeOwner.of(volume, format(), spec.runAsUser());
+  private PodTemplateSpec pod(
+      WorkerJob job, AccessSettings repository, Optional<SecretEntry> password, int ordinal) {
+    AccessSettings login =
+        new AccessSettings(
+            Map.of(),
+            password.map(entry -> Map.of(AccessSettings.PASSWORD, entry)).orElse(Map.of()));
+    PodTemplateSpec pod = job.pod(RestoreWorker.KIND, List.of(repository, login));
+    PodTemplates.mountClaim(pod, volume().claimName(ordinal))
+        .setSubPath(volume().mount().getSubPath());
+    PodSpec members = volume().pods().set().getSpec().getTemplate().getSpec();
+    VolumeOwner owner = VolumeOwner.of(volume(), format(), spec().runAsUser());
     if (replaces()) {
       owner.applyToReplacing(pod);
     } else {

@@ -41,13 +41,18 @@ record VolumeOwner(Optional<Long> user, Optional<Long> fsGroup, boolean readsAny
         Optional.ofNullable(volume.container().getSecurityContext())
             .orElseGet(SecurityContext::new);
     Optional<Long> fsGroup = Optional.ofNullable(pod.getFsGroup());
+    Optional<Long> stated = volume.pods().etcd().user();
+    boolean rootReadsAll = hasDacOverride(container);
     if (given.isPresent()) {
+      Optional<Long> other =
+          Optional.ofNullable(container.getRunAsUser())
+              .or(() -> Optional.ofNullable(pod.getRunAsUser()))
+              .filter(user -> !user.equals(given.get()) && !(user == ROOT && rootReadsAll));
+      if (other.isPresent()) {
+        throw VolumeChecks.contradiction("runAsUser", "user " + other.get());
+      }
       return new VolumeOwner(given, fsGroup, false);
     }
-    Optional<Long> stated =
-        Optional.ofNullable(container.getRunAsUser())
-            .or(() -> Optional.ofNullable(pod.getRunAsUser()));
-    boolean rootReadsAll = hasDacOverride(container);
     if (stated.isPresent()) {
       boolean capable = stated.get() == ROOT && rootReadsAll;
       return new VolumeOwner(stated.filter(user -> !capable), fsGroup, capable);

@@ -61,10 +61,12 @@ final class DataVolumeTest {
                 - {name: sidecar}
                 - {volumeMounts: [{name: disk, mountPath: /data}, {name: tmp, mountPath: /data/scratch}], FIELDS}
         """;
-    return new MemberPods(
+    StatefulSet set =
         new KubernetesSerialization()
-            .unmarshal(yaml.replace("FIELDS", container), StatefulSet.class),
-        new EtcdClusterSpec.StatefulSetMembers(
-            "etcd", 2379, "http://{pod}:2380", Optional.empty()));
+            .unmarshal(yaml.replace("FIELDS", container), StatefulSet.class);
+    return new MemberPods(
+        set,
+        new EtcdClusterSpec.StatefulSetMembers("etcd", 2379, "http://{pod}:2380", Optional.empty()),
+        EtcdContainer.of(set, source -> Optional.empty()));
   }
 }

@@ -1,0 +1,38 @@
+package io.lodestone.operator.restore;
+
+import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
+import io.lodestone.repository.MemberList;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.users.RecordedUsers;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a backup's members and users mean for a restore into volumes. Immutable.
+ *
+ * @param lockout why nobody could log in afterwards
+ * @param login what becomes of the login otherwise
+ */
+@NullMarked
+record BackupComparison(
+    List<MemberList.Entry> members, Optional<Assessment> lockout, Assessment login) {
+
+  /** Reads the beginning of the point's base. */
+  static BackupComparison read(
+      RepositorySettings repository, RestorePoint point, LoginCheck logins, boolean resetsRoot)
+      throws IOException, InterruptedException {
+    Restore restore =
+        Restore.from(
+                RestorePoints.source(repository).withLineage(point.lineage()).withoutRecording())
+            .at(point.revision());
+    RecordedUsers users = restore.recordedUsers();
+    return new BackupComparison(
+        restore.recordedMembers().members(),
+        logins.refusal(users, resetsRoot),
+        logins.outcome(users, resetsRoot));
+  }
+}

@@ -1,0 +1,196 @@
+package io.lodestone.operator.restore;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
+import io.lodestone.operator.access.DataVolume;
+import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.access.PodUrls;
+import io.lodestone.operator.access.References;
+import io.lodestone.operator.access.StartOrder;
+import io.lodestone.operator.access.StartScript;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.BackupResource;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdClusterStatus;
+import io.lodestone.operator.crd.EtcdRestoreSpec.DataFormat;
+import io.lodestone.operator.crd.EtcdRestoreSpec.IntoVolumes;
+import io.lodestone.operator.crd.EtcdRestoreSpec.ReplacePolicy;
+import io.lodestone.repository.MemberList;
+import io.lodestone.settings.InvalidConfigException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The checks that a StatefulSet must pass before its volumes are restored. A backup runs the same
+ * ones while the cluster is healthy. They change nothing. Confined to one reconciliation.
+ */
+@NullMarked
+public record VolumeChecks(
+    References references, ClusterResource cluster, IntoVolumes spec, DataVolume volume) {
+  /** The condition of a backup that says whether a restore would be refused. */
+  public static final String CONDITION = "VolumesCanBeRestored";
+
+  /** Sets that condition if the backup's cluster is a StatefulSet, and removes it if not. */
+  public static void showIn(BackupResource backup, References references) {
+    references
+        .find(ClusterResource.class, backup.getSpec().cluster())
+        .filter(cluster -> cluster.getSpec().statefulSet().isPresent())
+        .ifPresentOrElse(
+            cluster -> backup.setCondition(CONDITION, forecast(references, cluster)),
+            () -> backup.getStatus().conditions.removeIf(one -> one.getType().equals(CONDITION)));
+  }
+
+  private static Assessment forecast(References references, ClusterResource cluster) {
+    try {
+      MemberPods pods = references.memberPods(cluster).orElseThrow();
+      IntoVolumes usual =
+          new IntoVolumes(
+              pods.expectedMembers(),
+              DataFormat.ETCD,
+              Optional.empty(),
+              Optional.empty(),
+              false,
+              Optional.empty(),
+              Optional.of(ReplacePolicy.ALWAYS));
+      VolumeChecks checks =
+          new VolumeChecks(references, cluster, usual, DataVolume.of(pods, Optional.empty()));
+      checks.requireReplaceable();
+      Assessment script = checks.assessStartScript();
+      return script.holds()
+          ? Assessment.yes("NoObstacleFound", "the StatefulSet passes the checks of a restore")
+          : Assessment.yes(script.reason(), "a restore would run, but " + script.message());
+    } catch (LodestoneException e) {
+      return Assessment.failure("InvalidSpec", e);
+    }
+  }
+
+  private MemberPods pods() {
+    return volume.pods();
+  }
+
+  /** Whether this is the chart's store, whose other members the operator adds. */
+  boolean growsByItself() {
+    return pods().spec().members().isPresent();
+  }
+
+  int members() {
+    return growsByItself() ? 1 : spec.members();
+  }
+
+  DataFormat format() {
+    return growsByItself() ? DataFormat.STORE : spec.format();
+  }
+
+  /** Fails on all that is known to keep a restore from its end, before a member is stopped. */
+  public void requireReplaceable() {
+    int running = pods().replicas();
+    if (!growsByItself() && running > 0 && running != members()) {
+      throw new ConditionException(
+          "MemberCountDiffers",
+          "the StatefulSet has "
+              + Quantities.count(running, "member")
+              + ", but the restore would write "
+              + members(),
+          "create it again with volumes.members: " + running + ", or scale the StatefulSet to 0");
+    }
+    pods().requireRetainedClaims();
+    requireStartable();
+    requireNoOldClaim();
+    for (EtcdClusterStatus.MemberEntry live : cluster.getStatus().members) {
+      urlsOf(live.name())
+          .filter(any -> !live.peerUrls().isEmpty())
+          .ifPresent(urls -> urls.requireMatch(live.peerUrls(), "the running cluster"));
+    }
+  }
+
+  /** Fails if the members could not start on restored volumes, or would not keep their data. */
+  void requireStartable() {
+    StartScript script = new StartScript(pods());
+    script.requireSafeFullRestart(members());
+    script.requireMemberCount(members());
+    new StartOrder(volume).requireNoDeadlock(members());
+    if (pods().etcd().describe(pods().name(0)).installation().walDirectory().isPresent()) {
+      throw new InvalidConfigException(
+          "the members keep their WAL in a separate --wal-dir",
+          "remove that flag, or restore into the running cluster");
+    }
+    VolumeOwner unused = VolumeOwner.of(volume, format(), spec.runAsUser());
+    Optional<String> token = volume.flag("initial-cluster-token");
+    if (token.isPresent() && !spec.initialClusterToken().orElse(token.get()).equals(token.get())) {
+      throw contradiction("initialClusterToken", "another token");
+    }
+    for (int ordinal = 0; ordinal < members(); ordinal++) {
+      new PodUrls(pods(), ordinal).requireSpecMatchesPod();
+      requireDataDirOfPod(ordinal);
+    }
+  }
+
+  private void requireDataDirOfPod(int ordinal) {
+    Path written = Path.of(volume.mount().getMountPath()).resolve(volume.relativeDataDir(ordinal));
+    Optional<Path> stated =
+        pods()
+            .etcd()
+            .setting(pods().name(ordinal), "data-dir")
+            .map(Path::of)
+            .filter(Path::isAbsolute);
+    if (stated.isPresent() && !stated.get().normalize().equals(written)) {
+      throw contradiction("dataDir", stated.get().toString());
+    }
+  }
+
+  static ConditionException contradiction(String field, String ofPods) {
+    return new ConditionException(
+        "SpecContradictsPods",
+        "volumes." + field + " contradicts the pods, which have " + ofPods,
+        "create this restore again without that field");
+  }
+
+  /** Fails if the backup has these pods at other peer URLs. That of another cluster passes. */
+  void requireMatch(List<MemberList.Entry> backup) {
+    for (MemberList.Entry member : backup) {
+      urlsOf(member.name())
+          .filter(urls -> urls.namesThisPod(member.peerUrls()))
+          .ifPresent(urls -> urls.requireMatch(member.peerUrls(), "the backup"));
+    }
+  }
+
+  /** A store's data directory is restored without members. */
+  private Optional<PodUrls> urlsOf(String member) {
+    for (int ordinal = 0; format() == DataFormat.ETCD && ordinal < members(); ordinal++) {
+      if (pods().memberName(ordinal).equals(member)) {
+        return Optional.of(new PodUrls(pods(), ordinal));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Old members that start beside restored ones would outvote them, or serve other data. */
+  void requireNoOldClaim() {
+    if (growsByItself() && spec.replace().isPresent()) {
+      return; // Their volumes are emptied.
+    }
+    for (int ordinal = members(); ordinal < MemberPods.MAX_MEMBERS; ordinal++) {
+      if (references.find(PersistentVolumeClaim.class, volume.claimName(ordinal)).isPresent()) {
+        throw new ConditionException(
+            "OldClaim",
+            "the claim " + volume.claimName(ordinal) + " may hold a member of the old cluster",
+            "delete it");
+      }
+    }
+  }
+
+  /** Sums up the warnings about the pods' scripts. */
+  Assessment assessStartScript() {
+    List<Assessment> warnings = new StartScript(pods()).warnings();
+    return warnings.isEmpty()
+        ? Assessment.yes("KnownStart", "the pods start etcd in a known way")
+        : Assessment.no(
+            warnings.get(0).reason(),
+            warnings.stream().map(Assessment::message).collect(Collectors.joining(". Also, ")));
+  }
+}
