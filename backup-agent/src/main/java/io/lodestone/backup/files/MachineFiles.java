@@ -4,7 +4,10 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.format.ThisHost;
 import io.lodestone.restore.machine.FileReferences;
+import io.lodestone.restore.machine.KnownFiles;
+import io.lodestone.restore.machine.Machine;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -45,7 +48,10 @@ final class MachineFiles {
 
   static MachineFiles read(Path root, FileSelection selection) throws IOException {
     MachineFiles machine = new MachineFiles(root);
-    for (Path path : selection.known() ? KnownFiles.present(root) : List.<Path>of()) {
+    for (Path path :
+        selection.known()
+            ? KnownFiles.on(new Machine(root, ThisHost.name(), Optional.empty()))
+            : List.<Path>of()) {
       machine.addTree(path, 0);
     }
     // A unit names its environment file, and that names the certificates.

@@ -16,12 +16,14 @@ final class ControlPlanePlatform implements Platform {
 
   /** Empty unless the machine has an API server that needs no member beside it. */
   static Optional<Installation> find(Machine machine) throws IOException, InterruptedException {
+    if (machine.find(StaticPod.manifestOf("etcd")).isPresent()) {
+      return Optional.empty();
+    }
     List<Service> services = services(machine);
     EtcdSettings flags =
         new EtcdSettings(ApiServer.among(machine, services).map(ApiServer::flags).orElse(Map.of()));
     List<String> endpoints = flags.list("etcd-servers");
-    if (!EtcdTopology.areExternal(endpoints)
-        || machine.find(StaticPod.manifestOf("etcd")).isPresent()) {
+    if (!EtcdTopology.areExternal(endpoints)) {
       return Optional.empty();
     }
     return Optional.of(

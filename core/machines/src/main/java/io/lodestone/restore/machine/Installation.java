@@ -2,6 +2,7 @@ package io.lodestone.restore.machine;
 
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +96,11 @@ public record Installation(
   }
 
   LodestoneException refusal(Operation operation) {
-    return operation.refusal(kind, platform().stepsByHand(operation).orElseThrow());
+    LodestoneException refusal =
+        operation.refusal(kind, platform().stepsByHand(operation).orElseThrow());
+    return operation == Operation.AUTO_REPAIR && supports(Operation.REJOIN)
+        ? refusal.remediedBy(RecoveryRemedy.REJOIN)
+        : refusal;
   }
 
   public boolean hasMember() {

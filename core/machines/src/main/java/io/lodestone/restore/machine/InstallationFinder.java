@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,6 +93,11 @@ public final class InstallationFinder {
   /** As {@link #find}, but also accepts a machine whose control plane uses an external etcd. */
   public Installation findMemberOrControlPlane(Optional<String> named)
       throws IOException, InterruptedException {
+    Optional<Installation> controlPlane =
+        named.isEmpty() ? ControlPlanePlatform.find(machine) : Optional.empty();
+    if (controlPlane.isPresent() && hasLeftThisMachine(controlPlane.get().clientUrls())) {
+      return controlPlane.get();
+    }
     Optional<MemberDescription> member = choose(named);
     Optional<Installation> found =
         member.isPresent()
@@ -101,6 +107,29 @@ public final class InstallationFinder {
       throw none(named);
     }
     return found.get();
+  }
+
+  /** Whether the members here are only retired ones, or of other clusters than the API server's. */
+  private boolean hasLeftThisMachine(List<String> apiServerEndpoints)
+      throws IOException, InterruptedException {
+    Members members = scan(Optional.empty());
+    boolean elsewhere =
+        !Collections.disjoint(
+            cluster.addresses(), ClusterAddresses.of(apiServerEndpoints).addresses());
+    for (MemberDescription member : members.described()) {
+      boolean retired = member.installation().platform().isRetired(machine, member.installation());
+      boolean meant =
+          cluster.addresses().isEmpty() ? isRecorded(member) : cluster.sharesPortWith(member);
+      if (member.hasAnyUrl(apiServerEndpoints) || (meant && !retired)) {
+        return false;
+      }
+      elsewhere |= meant;
+    }
+    return elsewhere && members.failures().isEmpty();
+  }
+
+  private boolean isRecorded(MemberDescription member) {
+    return InstallationRecord.read(machine, member.name()).isPresent();
   }
 
   /** Returns the member that etcd's variables describe, which runs in another container. */
@@ -153,7 +182,7 @@ public final class InstallationFinder {
     }
     found = prefer(prefer(found, cluster::includes), cluster::sharesPortWith);
     if (cluster.addresses().isEmpty() || found.stream().allMatch(cluster::includes)) {
-      found = prefer(found, member -> InstallationRecord.read(machine, member.name()).isPresent());
+      found = prefer(found, this::isRecorded);
     }
     if (found.size() > 1) {
       throw new InvalidConfigException(

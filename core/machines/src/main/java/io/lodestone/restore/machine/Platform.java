@@ -50,6 +50,12 @@ public interface Platform {
     throw installation.refusal(Operation.MIGRATE);
   }
 
+  /** Whether a member that is still found is as {@link #retire} leaves it. */
+  default boolean isRetired(Machine machine, Installation installation)
+      throws IOException, InterruptedException {
+    return false;
+  }
+
   /** Returns the hook for automatic repair, without installing it. */
   default StartHook startHook(AgentUnit agent, Installation installation)
       throws IOException, InterruptedException {

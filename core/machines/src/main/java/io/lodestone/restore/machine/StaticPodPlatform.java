@@ -120,8 +120,7 @@ final class StaticPodPlatform implements Platform {
     return switch (operation) {
       case RECOVER_FROM_OWN_DATA, MAP_HOSTS, REJOIN, MIGRATE -> Optional.empty();
       case AUTO_REPAIR ->
-          Optional.of(
-              "set up the backup without it. When this member fails, rejoin it; when the quorum is lost, recover the cluster");
+          Optional.of("set up the backup without it, and rejoin this member by hand if it fails");
       case INSTALL ->
           Optional.of(
               "use a machine without a member, or start the new members with a start command");

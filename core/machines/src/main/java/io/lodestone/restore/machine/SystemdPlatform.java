@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * etcd as a systemd service. A unit that plainly runs etcd says best how it will start next. The
- * process, or the record of it, is used where a wrapper hides etcd or the process contradicts the
- * unit.
+ * process, or the record of it, is used where a wrapper hides etcd or the unit's files leave its
+ * settings open.
  */
 final class SystemdPlatform implements Platform {
   @Override
@@ -38,7 +38,10 @@ final class SystemdPlatform implements Platform {
       throw seen.outdated(files);
     }
     observed =
-        observed.filter(launch -> wrapped || !identity(launch).equals(identity(unit.launch())));
+        observed.filter(
+            launch ->
+                wrapped
+                    || (isIncomplete(unit) && !identity(launch).equals(identity(unit.launch()))));
     EtcdLaunch launch = observed.orElse(unit.launch());
     MemberDescription member =
         MemberDescription.of(
@@ -50,6 +53,17 @@ final class SystemdPlatform implements Platform {
                 SystemdService.found(machine, name, Optional.empty()))
             .startedBy(files);
     return observed.isPresent() ? member.asObserved() : member;
+  }
+
+  /**
+   * Whether it has generated or globbed environment files, or syntax that only systemd resolves.
+   */
+  private static boolean isIncomplete(UnitFile unit) {
+    return unit.environmentFiles().stream()
+            .anyMatch(path -> path.matches("(/var)?/run/.*|.*[*?%].*"))
+        || identity(unit.launch()).stream()
+            .flatMap(Optional::stream)
+            .anyMatch(value -> value.matches(".*[%\\\\].*"));
   }
 
   /** Returns the settings that say which member a launch starts, and on which data. */
@@ -83,6 +97,13 @@ final class SystemdPlatform implements Platform {
       throws IOException, InterruptedException {
     new Systemctl(machine).disable(installation.member().name());
     stop(machine, installation);
+  }
+
+  @Override
+  public boolean isRetired(Machine machine, Installation installation)
+      throws IOException, InterruptedException {
+    return !installation.member().wanted()
+        && new Systemctl(machine).hasFileState(installation.member().name(), "disabled");
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,10 +71,13 @@ record UnitObservation(
     return changed;
   }
 
-  /** A kept file that is about to be put back counts as new. */
+  /**
+   * An old file that was moved into place counts as new, and so does a kept one that is about to
+   * be.
+   */
   private boolean isNewer(String path, EtcdProcess running) throws IOException {
     return !machine.find(path).equals(Optional.of(machine.resolve(path)))
-        || Files.getLastModifiedTime(machine.resolve(path))
+        || ((FileTime) Files.getAttribute(machine.resolve(path), "unix:ctime"))
             .toInstant()
             .isAfter(running.startedAt());
   }

@@ -1,32 +1,23 @@
-package io.lodestone.backup.files;
+package io.lodestone.restore.machine;
 
 import com.google.common.base.Splitter;
-import io.lodestone.repository.format.ThisHost;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
-import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
-import io.lodestone.restore.machine.Platform;
-import io.lodestone.restore.machine.Platforms;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Lists what each platform needs besides etcd's data, to run again on a bare machine. */
-final class KnownFiles {
+public final class KnownFiles {
   private KnownFiles() {}
 
-  /** The known files and directories that exist below {@code root}, by their absolute paths. */
-  static List<Path> present(Path root) throws IOException {
-    Machine machine = new Machine(root, ThisHost.name(), Optional.empty());
+  /** The known files and directories that the machine has, by their absolute paths. */
+  public static List<Path> on(Machine machine) throws IOException {
     List<Path> found = new ArrayList<>(List.of(Path.of(InstallationRecord.FOLDER)));
     for (Platform platform : Platforms.all()) {
       for (String pattern : platform.knownFiles(machine)) {
-        found.addAll(matches(root, pattern));
+        found.addAll(matches(machine, pattern));
       }
     }
     try {
@@ -37,25 +28,25 @@ final class KnownFiles {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while looking for the machine's members", e);
     }
-    return found;
+    return found.stream().filter(path -> machine.find(path.toString()).isPresent()).toList();
   }
 
-  private static List<Path> matches(Path root, String pattern) throws IOException {
+  private static List<Path> matches(Machine machine, String pattern) throws IOException {
     List<Path> matches = List.of(Path.of("/"));
     for (String name :
         Splitter.on('/').omitEmptyStrings().split(Path.of(pattern).normalize().toString())) {
-      matches = children(root, matches, name);
+      matches = children(machine, matches, name);
     }
     return matches;
   }
 
-  private static List<Path> children(Path root, List<Path> parents, String glob)
+  private static List<Path> children(Machine machine, List<Path> parents, String glob)
       throws IOException {
     List<Path> children = new ArrayList<>();
     for (Path parent : parents) {
-      if (Files.isDirectory(MachineFiles.below(root, parent))) {
+      if (Files.isDirectory(machine.resolve(parent.toString()))) {
         try (DirectoryStream<Path> entries =
-            Files.newDirectoryStream(MachineFiles.below(root, parent), glob)) {
+            Files.newDirectoryStream(machine.resolve(parent.toString()), glob)) {
           entries.forEach(entry -> children.add(parent.resolve(entry.getFileName().toString())));
         }
       }
