@@ -9,10 +9,13 @@ import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.files.EnabledUnitsNote;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.KeptUnits;
+import io.lodestone.restore.machine.LostFiles;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.Recovery;
 import java.io.IOException;
@@ -21,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,14 +32,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a machine's files whenever they have changed. A file that is gone stays in the set unless
- * others are left in its directory: losing a directory is the accident that the set is kept for.
- * Thread-safe.
+ * Stores a machine's files whenever they have changed. A file that is gone stays in the set if it
+ * is one of the {@link LostFiles}. Thread-safe.
  */
 public final class FileKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(FileKeeper.class);
@@ -75,16 +77,12 @@ public final class FileKeeper {
     NavigableMap<String, FileSetNotes.Link> links = present.links();
     Optional<FileSet> newest = newest(sets);
     List<KeptFile> before = newest.map(FileSet::files).orElse(List.of());
-    Set<String> inUse =
-        files.values().stream()
-            .filter(file -> file.contentBase64().isPresent())
-            .map(FileKeeper::directory)
-            .collect(Collectors.toSet());
+    Machine machine = new Machine(root, host, Optional.empty());
+    Set<String> lost = lostFiles(machine, FileSetNotes.without(before), files.values());
     FileSetNotes earlier = FileSetNotes.in(before);
     for (KeptFile file : FileSetNotes.without(before)) {
-      if (file.contentBase64().isEmpty()
-          || !inUse.contains(directory(file))
-          || selection.paths().contains(Path.of(file.path()))) {
+      if (lost.stream().anyMatch(path -> Path.of(path).startsWith(file.path()))
+          || selection.paths().stream().anyMatch(path -> path.startsWith(file.path()))) {
         if (files.putIfAbsent(file.path(), file) == null) {
           earlier
               .linkTarget(file.path())
@@ -94,6 +92,11 @@ public final class FileKeeper {
       }
     }
     requireFound(files);
+    EnabledUnitsNote enabled =
+        KeptUnits.noteEnabled(machine, files.keySet(), EnabledUnitsNote.in(before));
+    if (!enabled.units().isEmpty()) {
+      files.put(EnabledUnitsNote.PATH, enabled.toFile());
+    }
     FileSetNotes notes = new FileSetNotes(List.copyOf(links.values()));
     if (!notes.equals(FileSetNotes.NONE)) {
       files.put(FileSetNotes.PATH, notes.toFile());
@@ -154,8 +157,14 @@ public final class FileKeeper {
     }
   }
 
-  private static String directory(KeptFile file) {
-    return file.path().substring(0, file.path().lastIndexOf('/'));
+  private static Set<String> lostFiles(
+      Machine machine, List<KeptFile> earlier, Collection<KeptFile> present) throws IOException {
+    try {
+      return LostFiles.among(machine, earlier, present);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while looking for lost files", e);
+    }
   }
 
   private void requireFound(Map<String, KeptFile> files) {

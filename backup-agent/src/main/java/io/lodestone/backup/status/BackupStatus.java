@@ -5,7 +5,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.NamedCluster;
-import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ForeignBackupException;
@@ -49,6 +48,7 @@ import java.util.OptionalLong;
  * @param earlier the lineages from before a restore, a migration or a loss, the newest first
  * @param requests empty for a folder, and while the log is too short
  * @param rehearsal the last one of the current lineage
+ * @param recovery what it lacks is among the warnings too
  */
 public record BackupStatus(
     BackupVerdict verdict,
@@ -60,7 +60,8 @@ public record BackupStatus(
     Coverage coverage,
     List<Earlier> earlier,
     Optional<RequestEstimate> requests,
-    Optional<RehearsalRecord> rehearsal) {
+    Optional<RehearsalRecord> rehearsal,
+    RecoveryStatus recovery) {
   private static final String DELAY_HINT =
       "check that etcd and the agent run, and read the agent's log";
   private static final Duration OLD_PROOF = Duration.ofDays(7);
@@ -125,18 +126,20 @@ public record BackupStatus(
 
   /** Audits the lineage to which a cluster's backups go now. */
   public static BackupStatus of(NamedCluster cluster, Clock clock) throws IOException {
-    RepositorySettings settings = cluster.repository();
-    try (ObjectStore store = settings.open()) {
-      Repository repository =
-          Repository.open(store, settings.cipher())
-              .forCluster(Optional.of(cluster.identity()))
-              .forReport();
+    try (ObjectStore store = cluster.repository().open()) {
+      Repository repository = open(store, cluster);
       return of(repository, lineageOf(cluster, repository, clock), cluster, clock);
     }
   }
 
+  static Repository open(ObjectStore store, NamedCluster cluster) throws IOException {
+    return Repository.open(store, cluster.repository().cipher())
+        .forCluster(Optional.of(cluster.identity()))
+        .forReport();
+  }
+
   /** Asks the cluster only if the recorded owners do not settle which backup is its own. */
-  private static Lineage lineageOf(NamedCluster cluster, Repository repository, Clock clock)
+  static Lineage lineageOf(NamedCluster cluster, Repository repository, Clock clock)
       throws IOException {
     Lineage recorded;
     try {
@@ -215,8 +218,9 @@ public record BackupStatus(
     MemberWarnings members = MemberWarnings.read(repository.source(lineage).notes());
     warnings.addAll(members.warnings());
     warnings.addAll(RepairWarnings.read(repository, lineage, earlier, now));
-    warnings.addAll(
-        KeptFileWarnings.of(repository.fileSets(), members.voters(), asked.minus(delay)));
+    RecoveryStatus recovery =
+        RecoveryStatus.of(repository.fileSets(), members.voters(), asked.minus(delay), now);
+    warnings.addAll(recovery.missing());
     List<Mark> marks = repository.marks(lineage);
     Map<Long, String> deleted =
         marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();
@@ -244,7 +248,8 @@ public record BackupStatus(
         earlier,
         RequestEstimate.of(stored, repository.isUpgraded())
             .filter(any -> ObjectStores.isRemote(repository.location())),
-        repository.lastRehearsal(lineage));
+        repository.lastRehearsal(lineage),
+        recovery);
   }
 
   /** No agent audits a lineage that has ended, so this does. */

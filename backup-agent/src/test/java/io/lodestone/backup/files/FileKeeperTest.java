@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.repository.files.EnabledUnitsNote;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.FileSets;
@@ -30,13 +31,18 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FileKeeperTest {
   private static final Keyset KEYSET = Keyset.generate();
+  private static final String UNIT = "/etc/systemd/system/etcd.service";
   private static final String CA = "/etc/kubernetes/pki/ca.key";
 
   @TempDir Path folder;
@@ -281,5 +287,107 @@ final class FileKeeperTest {
       keep(FileSelection.KNOWN);
       assertThat(keptAt(now)).containsEntry(CA, stage.equals("DONE") ? "DONE" : "STAGED");
     }
+  }
+
+  private void installMember() throws IOException {
+    write(UNIT, "[Service]\nEnvironmentFile=-/etc/default/etcd\nExecStart=/usr/bin/etcd\n");
+    write(
+        "/etc/default/etcd",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://cp1:2380\nETCD_KEY_FILE=/etc/etcd/key.pem\n");
+    write("/etc/etcd/key.pem", "key");
+    write("/etc/etcd/README", "text");
+    write("/etc/systemd/system/kubelet.service", "[Service]\nExecStart=/usr/bin/kubelet\n");
+    write("/etc/systemd/system/multi-user.target.wants/etcd.service", "");
+  }
+
+  private Set<String> keptAfterDeleting(String path) throws IOException {
+    keep(FileSelection.KNOWN);
+    DurableFiles.deleteTree(path(path));
+    keep(FileSelection.KNOWN);
+    keep(FileSelection.KNOWN);
+    return keptAt(now).keySet();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Environment=ETCD_FORCE_NEW_CLUSTER=true",
+        "ExecStart=\nExecStart=/usr/bin/etcd --log-level=debug",
+        "ExecStartPre=/bin/true"
+      })
+  void dropsRevertedDropIn(String setting) throws IOException {
+    installMember();
+    write(UNIT + ".d/override.conf", "[Service]\n" + setting);
+
+    assertThat(keptAfterDeleting(UNIT + ".d")).contains(UNIT);
+    assertThat(newest()).noneMatch(file -> file.path().startsWith(UNIT + ".d"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {UNIT, "/etc/default/etcd", "/etc/etcd/key.pem", "/etc/systemd", "/etc"})
+  void keepsLostFilesThatMemberNeeds(String lost) throws IOException {
+    installMember();
+    write(UNIT + ".d/limits.conf", "[Service]\nLimitNOFILE=40000");
+
+    assertThat(keptAfterDeleting(lost))
+        .contains(UNIT, UNIT + ".d/limits.conf", "/etc/default/etcd", "/etc/etcd/key.pem");
+    // The stored form, which later builds have to read.
+    assertThat(keptAt(now).get(EnabledUnitsNote.PATH))
+        .isEqualToIgnoringWhitespace("{\"units\":[\"etcd.service\"]}");
+  }
+
+  @Test
+  void keepsLostDropInThatDefinesMember() throws IOException {
+    write(UNIT, "[Service]\nExecStart=/usr/bin/etcd\n");
+    write(UNIT + ".d/member.conf", "[Service]\nEnvironmentFile=/opt/member.env");
+    write(UNIT + ".d/limits.conf", "[Service]\nLimitNOFILE=40000");
+    write("/opt/member.env", "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://cp1:2380");
+
+    assertThat(keptAfterDeleting(UNIT + ".d"))
+        .containsOnly(UNIT, UNIT + ".d/member.conf", "/opt/member.env");
+  }
+
+  @Test
+  void dropsUnitThatWasDisabledAndDeleted() throws IOException {
+    String events = "/etc/systemd/system/etcd-events.service";
+    installMember();
+    write(events, "[Service]\nExecStart=/usr/bin/etcd --name=events\n");
+
+    assertThat(keptAfterDeleting(events)).contains(UNIT).doesNotContain(events);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1,true", "etcd1,false"})
+  void keepsManifestOfEtcdOnlyWhileApiServerNeedsIt(String host, boolean stays) throws IOException {
+    String manifest = "/etc/kubernetes/manifests/etcd.yaml";
+    write(manifest, "spec: {}");
+    write(
+        "/etc/kubernetes/manifests/kube-apiserver.yaml",
+        "spec: {containers: [{command: ['--etcd-servers=https://" + host + ":2379']}]}");
+
+    assertThat(keptAfterDeleting(manifest).contains(manifest)).isEqualTo(stays);
+  }
+
+  @Test
+  void keepsRegistriesAndUserManifestsOfRke2() throws IOException {
+    String manifests = "/var/lib/rancher/rke2/server/manifests/";
+    List<String> own =
+        List.of(
+            "/etc/rancher/rke2/registries.yaml",
+            "/etc/rancher/rke2/audit-policy.yaml",
+            "/var/lib/rancher/rke2/server/token",
+            manifests + "rke2-canal-config.yaml",
+            manifests + "shop[1].yaml");
+    for (String file : own) {
+      write(file, file.startsWith(manifests) ? "config: /inside/pod" : "x");
+    }
+    write(manifests + "rke2-canal.yaml", "packaged");
+    write(manifests + "huge.yaml", "x".repeat(FileSets.MAX_BYTES));
+
+    keep(FileSelection.KNOWN);
+
+    assertThat(keptAt(now)).containsOnlyKeys(own);
+    assertThat(FileReferences.notKept(newest())).isEmpty();
+    assertThat(keptAfterDeleting(manifests)).containsExactlyInAnyOrderElementsOf(own.subList(0, 3));
   }
 }

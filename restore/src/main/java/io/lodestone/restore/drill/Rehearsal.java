@@ -1,17 +1,13 @@
 package io.lodestone.restore.drill;
 
 import com.google.common.base.Stopwatch;
-import io.lodestone.api.CorruptDataException;
-import io.lodestone.api.TruncatedDataException;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.ApiServer;
-import io.lodestone.restore.machine.Installation;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.files.ScratchDirectory;
@@ -21,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +70,15 @@ public record Rehearsal(
     List<RehearsalCheck> checks = new ArrayList<>();
     try (ScratchDirectory scratch = ScratchDirectory.create(parent, "rehearsal")) {
       steps.accept("checking the kept files");
-      List<KeptMachine> machines = checkMachines(members(source), scratch.path(), checks);
+      RecoveryReadiness readiness =
+          RecoveryReadiness.of(
+              repository.fileSets(),
+              members(source),
+              clock.instant(),
+              file -> true,
+              scratch.path());
+      List<KeptMachine> machines = readiness.machines();
+      checks.addAll(readiness.checks());
       steps.accept("restoring the data");
       DrillReport drill =
           new RepositoryDrill(repository, scratch.path(), Optional.empty(), rows -> {})
@@ -108,44 +111,6 @@ public record Rehearsal(
     try (RevisionStream base = source.readingAhead(0).openAtBase(StreamItem.Reason.INITIAL)) {
       return RecordedMembers.read(base, RecordedMembers.lastReported(source));
     }
-  }
-
-  /**
-   * Returns the machines that were checked. Kept files never expire, so former members are left
-   * out.
-   */
-  private List<KeptMachine> checkMachines(
-      RecordedMembers members, Path scratch, List<RehearsalCheck> checks)
-      throws IOException, InterruptedException {
-    List<KeptMachine> machines = new ArrayList<>();
-    for (String host : repository.fileSets().hosts()) {
-      try {
-        KeptMachine machine =
-            KeptMachine.extract(
-                host, repository.fileSets().at(host, Instant.MAX).orElseThrow().files(), scratch);
-        if (!members.reliable()
-            || machine.installation().filter(Installation::hasMember).isEmpty()
-            || members.namedVoters().stream().anyMatch(machine::runs)) {
-          machines.add(machine);
-          checks.add(machine.checkFiles());
-          checks.add(machine.checkCertificates(clock.instant()));
-        }
-      } catch (CorruptDataException | TruncatedDataException e) {
-        checks.add(RehearsalCheck.failed("files of " + host, String.valueOf(e.getMessage())));
-      }
-    }
-    for (MemberSpec member : members.namedVoters()) {
-      if (machines.stream().noneMatch(machine -> machine.runs(member))) {
-        String name = "member " + member.name();
-        checks.add(
-            machines.stream().anyMatch(machine -> machine.installation().isEmpty())
-                ? RehearsalCheck.skipped(
-                    name, "no kept manifest or unit sets it up; its package may")
-                : RehearsalCheck.failed(
-                    name, "its machine's files are not kept; run an agent with keep-files there"));
-      }
-    }
-    return machines;
   }
 
   private static RehearsalCheck checkData(DrillReport drill) {

@@ -1,6 +1,5 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.DataDirectories;
 import io.lodestone.restore.Restore;
@@ -12,7 +11,9 @@ import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.EnabledUnits;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.KeptRepair;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.OpenFiles;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.Service;
@@ -152,8 +153,26 @@ final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public void putFilesBack(Path saved) throws IOException {
+  public void putFilesBack(Path saved) throws IOException, InterruptedException {
     setup().files().putBack(installation(), saved);
+    setup().files().backdate(setup().filesTiedToData());
+  }
+
+  @Override
+  public MachinePreparation planPreparation() throws IOException, InterruptedException {
+    return MachinePreparation.plan(setup().check(), setup().files());
+  }
+
+  @Override
+  public void prepare(Path units) throws IOException, InterruptedException {
+    planPreparation().apply(new EnabledUnits(machine, installation(), units));
+  }
+
+  @Override
+  public void installRepair() throws IOException, InterruptedException {
+    KeptRepair.install(
+        machine,
+        new InstallationFinder(machine).describe(Optional.of(installation().member().name())));
   }
 
   @Override
@@ -221,11 +240,7 @@ final class InstalledMember implements LocalMember {
     InstallationFinder finder =
         new InstallationFinder(setup().preview()).forCluster(setup().request().clusterUrls());
     Installation configured = finder.find(setup().request().installation());
-    if (finder.forcesNewCluster(configured)) {
-      throw new LodestoneException(
-          "the member's settings have force-new-cluster, so it would start a cluster of its own",
-          "remove that setting");
-    }
+
     return finder.setting(configured, "initial-cluster").stream()
         .map(
             member ->

@@ -8,6 +8,7 @@ import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.recover.DataReplacement.Progress;
 import io.lodestone.restore.recover.Journal.Stage;
 import io.lodestone.restore.recover.RecoveryHost.MemberData;
@@ -95,7 +96,12 @@ final class LocalHost implements RecoveryHost {
             replacedFiles ? setup.replacingFiles() : setup,
             unfinished.map(Journal::installation).or(() -> rejoining),
             setup.undoes().flatMap(this::asideOf).map(state::replacedFiles));
-    surveyed = Optional.of(found.with(remaining(resumed, found)));
+    Remaining work = remaining(resumed, found);
+    boolean willStart =
+        work != Remaining.NOTHING && (setup.keys().isPresent() || setup.undoes().isPresent());
+    surveyed =
+        Optional.of(
+            found.with(work).with(willStart ? member.planPreparation() : MachinePreparation.NONE));
     return surveyed.get();
   }
 
@@ -253,6 +259,9 @@ final class LocalHost implements RecoveryHost {
       swap().confirmInstalled();
       finishSwap();
     }
+    if (needsStop()) {
+      member.prepare(state.enabledUnits(journal().aside()));
+    }
     return installation.hasMember() && !reached(Stage.PROVED) && Files.notExists(state.received());
   }
 
@@ -283,6 +292,8 @@ final class LocalHost implements RecoveryHost {
                 member.write(staged, journal().plan(), journal().member(), source());
               }
             });
+    // The restore may have taken minutes, and the stop comes next.
+    member.planPreparation().requireNoProblems();
   }
 
   private boolean needsStop() {
@@ -305,7 +316,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
-  public void replace() throws IOException {
+  public void replace() throws IOException, InterruptedException {
     if (!needsStop()) {
       return;
     }
@@ -369,6 +380,11 @@ final class LocalHost implements RecoveryHost {
   @Override
   public void startAgent() throws IOException, InterruptedException {
     member.startAgent();
+  }
+
+  @Override
+  public void installRepair() throws IOException, InterruptedException {
+    member.installRepair();
   }
 
   @Override

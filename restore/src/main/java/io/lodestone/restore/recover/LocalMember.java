@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,17 @@ interface LocalMember extends AutoCloseable {
   RecoveryHost.Survey find(
       RecoveryHost.Setup setup, Optional<Installation> recorded, Optional<Path> undoneFiles)
       throws IOException, InterruptedException;
+
+  /** Finds out what the machine lacks to run the member, as it is now. Changes nothing. */
+  MachinePreparation planPreparation() throws IOException, InterruptedException;
+
+  /**
+   * Plans again, and creates what the machine lacks. Fails with a hint if the member would not
+   * start.
+   *
+   * @param units the folder for {@link #enableUnits}
+   */
+  void prepare(Path units) throws IOException, InterruptedException;
 
   /** Whether every file that differs from the kept one is replaced. */
   boolean replacesAllFiles();
@@ -62,7 +74,7 @@ interface LocalMember extends AutoCloseable {
    *
    * @param saved the tree that receives the files that are replaced
    */
-  void putFilesBack(Path saved) throws IOException;
+  void putFilesBack(Path saved) throws IOException, InterruptedException;
 
   /** Returns before the member is ready. */
   void start() throws IOException, InterruptedException;
@@ -96,9 +108,11 @@ interface LocalMember extends AutoCloseable {
 
   void startAgent() throws IOException, InterruptedException;
 
+  void installRepair() throws IOException, InterruptedException;
+
   boolean runsAgent() throws IOException;
 
-  /** Returns the members that its settings name. Fails if those settings rule out a rejoin. */
+  /** Returns the members that its settings name. */
   List<MemberList.Entry> configuredMembers() throws IOException, InterruptedException;
 
   /**

@@ -11,11 +11,16 @@ import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.KeptRepair;
+import io.lodestone.restore.machine.KeptUnits;
+import io.lodestone.restore.machine.KubeadmConfigUpdate;
 import io.lodestone.restore.machine.ListenAddresses;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.MappedFiles;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.RenamedNode;
+import io.lodestone.restore.machine.StartCheck;
 import io.lodestone.restore.machine.SystemdService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,12 +59,13 @@ record MemberSetup(
    */
   static MemberSetup find(
       Machine machine,
-      RecoveryHost.Setup setup,
+      RecoveryHost.Setup requested,
       Optional<Installation> recorded,
       Optional<Path> undoneFiles,
       Path scratch)
       throws IOException, InterruptedException {
     Search search = new Search(machine, recorded, undoneFiles, scratch);
+    RecoveryHost.Setup setup = requested.with(withoutUnwanted(machine, requested.files()));
     // With a map, the machine's addresses are expected to differ from the kept ones.
     MemberSetup found =
         setup.map().equals(HostMap.NONE)
@@ -68,7 +74,33 @@ record MemberSetup(
     if (machine.root().equals(Path.of("/"))) {
       ListenAddresses.requireLocal(machine.hostName(), found.listenUrls);
     }
-    return search.withEncryptionKeys(found);
+    MemberSetup complete = search.withEncryptionKeys(found);
+    Stream<String> leftOut =
+        requested.files().stream()
+            .filter(file -> KeptUnits.forcesNewCluster(file) && machine.find(file.path()).isEmpty())
+            .map(
+                file ->
+                    file.path()
+                        + " is not put back on "
+                        + machine.hostName()
+                        + ", since it has force-new-cluster");
+    return complete.with(
+        complete.files,
+        complete.changes,
+        complete.needsValues,
+        Stream.concat(complete.warnings.stream(), leftOut).toList());
+  }
+
+  /** The backup may have drop-ins that were deleted since, and that would do harm. */
+  private static List<KeptFile> withoutUnwanted(Machine machine, List<KeptFile> kept)
+      throws IOException {
+    List<KeptFile> wanted = new ArrayList<>();
+    for (KeptFile file : kept) {
+      if (!KeptUnits.forcesNewCluster(file) && !KeptRepair.isTurnedOff(machine, file)) {
+        wanted.add(file);
+      }
+    }
+    return wanted;
   }
 
   private record Search(
@@ -78,7 +110,7 @@ record MemberSetup(
       if (setup.replacesFiles() || found.changes.differing().isEmpty()) {
         return found;
       }
-      List<Path> tied = found.installation.platform().filesTiedToData(found.installation);
+      List<Path> tied = found.filesTiedToData();
       if (!tied.isEmpty()) {
         return preview(setup, path -> tied.stream().anyMatch(Path.of(path)::startsWith), List.of());
       }
@@ -156,6 +188,7 @@ record MemberSetup(
       if (AgentFiles.settingsIn(setup.files()).isPresent() && AgentUnit.isMissingOn(machine)) {
         missing.add(AgentUnit.PATH);
       }
+      KeptRepair.missingUnit(machine, installation, setup.files()).ifPresent(missing::add);
       return new MemberSetup(
           installation,
           preview,
@@ -180,6 +213,14 @@ record MemberSetup(
     return installation.platform().hasPackageDefaults(installation);
   }
 
+  List<Path> filesTiedToData() throws IOException {
+    return installation.platform().filesTiedToData(preview, installation, request.files());
+  }
+
+  StartCheck check() throws IOException, InterruptedException {
+    return StartCheck.of(preview, installation, request.files());
+  }
+
   boolean replacesAll() {
     return request.replacesFiles();
   }
@@ -192,7 +233,12 @@ record MemberSetup(
 
   RecoveryHost.Survey survey() {
     return new RecoveryHost.Survey(
-        installation, changes, RecoveryOverview.Remaining.EVERYTHING, needsValues, warnings);
+        installation,
+        changes,
+        RecoveryOverview.Remaining.EVERYTHING,
+        needsValues,
+        warnings,
+        MachinePreparation.NONE);
   }
 
   MemberProbe probe() {
@@ -222,6 +268,9 @@ record MemberSetup(
     List<String> remarks = new ArrayList<>();
     if (installation.platform().hasNodeRole() && !installation.dependents().isEmpty()) {
       new ControlPlaneRole(machine, deleted, remarks::add).restore(timeout);
+      if (request.keys().isPresent()) { // A rejoin restores no ConfigMap.
+        new KubeadmConfigUpdate(machine, installation).run().ifPresent(remarks::add);
+      }
     }
     return remarks;
   }

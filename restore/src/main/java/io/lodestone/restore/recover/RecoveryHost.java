@@ -9,6 +9,8 @@ import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.KeptRepair;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.RemoteCalls;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
@@ -131,9 +133,16 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       FileRestore.Changes files,
       RecoveryOverview.Remaining remaining,
       boolean needsValues,
-      List<String> warnings) {
+      List<String> warnings,
+      MachinePreparation preparation) {
     public Survey(Installation installation, FileRestore.Changes files) {
-      this(installation, files, RecoveryOverview.Remaining.EVERYTHING, false, List.of());
+      this(
+          installation,
+          files,
+          RecoveryOverview.Remaining.EVERYTHING,
+          false,
+          List.of(),
+          MachinePreparation.NONE);
     }
 
     public Survey(Installation installation, List<String> missingFiles) {
@@ -144,15 +153,22 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       return files.missing();
     }
 
-    /** Without a stop, no file changes but the agent's unit. */
+    /** Without a stop, no file changes but the units of the agent and the repair. */
     Survey with(RecoveryOverview.Remaining work) {
-      List<String> agent = missingFiles().stream().filter(AgentUnit.PATH::equals).toList();
+      List<String> agent =
+          missingFiles().stream()
+              .filter(path -> path.equals(AgentUnit.PATH) || KeptRepair.isUnit(path))
+              .toList();
       FileRestore.Changes changes =
           work.stopsServices()
               ? files
               : new FileRestore.Changes(
                   agent, List.of(), files.differing(), List.of(), files.renewed(), List.of());
-      return new Survey(installation, changes, work, needsValues, warnings);
+      return new Survey(installation, changes, work, needsValues, warnings, preparation);
+    }
+
+    Survey with(MachinePreparation planned) {
+      return new Survey(installation, files, remaining, needsValues, warnings, planned);
     }
   }
 
@@ -244,7 +260,7 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
   void stop() throws IOException, InterruptedException;
 
   /** Puts missing files back, the old data aside, and the new data in their place. */
-  void replace() throws IOException;
+  void replace() throws IOException, InterruptedException;
 
   void startMember() throws IOException, InterruptedException;
 
@@ -264,6 +280,9 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
 
   /** Installs and starts the backup agent, whose settings are back. */
   void startAgent() throws IOException, InterruptedException;
+
+  /** Installs automatic repair, whose drop-in and settings are back. */
+  void installRepair() throws IOException, InterruptedException;
 
   /** Returns whether a backup agent runs on the machine. */
   boolean runsAgent() throws IOException;

@@ -81,6 +81,14 @@ public interface RecoveryListener extends RestoreListener {
   /** Reports that the backup agent was installed again on this host, and started. */
   default void agentStarted(String host) {}
 
-  /** Reports that such an agent has backed up the recovered cluster. */
+  /** Reports that automatic repair was installed again on this host. */
+  default void repairInstalled(String host) {}
+
+  /** Reports that automatic repair was on before this host was replaced, and is off now. */
+  default void repairNotInstalled(String host, String reason) {
+    warning("automatic repair is off on " + host + ": " + reason);
+  }
+
+  /** Reports that a started agent has backed up the recovered cluster. */
   default void backupResumed(long revision) {}
 }

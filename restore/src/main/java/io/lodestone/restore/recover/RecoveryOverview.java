@@ -3,6 +3,8 @@ package io.lodestone.restore.recover;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.KeptRepair;
+import io.lodestone.restore.machine.MachinePreparation;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,7 +65,17 @@ public record RecoveryOverview(
       String member,
       Installation installation,
       FileRestore.Changes files,
-      Remaining remaining) {
+      Remaining remaining,
+      MachinePreparation preparation) {
+    public Host(
+        String name,
+        String member,
+        Installation installation,
+        FileRestore.Changes files,
+        Remaining remaining) {
+      this(name, member, installation, files, remaining, MachinePreparation.NONE);
+    }
+
     public Host(String name, String member, Installation installation, FileRestore.Changes files) {
       this(name, member, installation, files, Remaining.EVERYTHING);
     }
@@ -75,6 +87,11 @@ public record RecoveryOverview(
     /** Returns whether the backup agent is installed again. */
     public boolean restoresAgent() {
       return files.missing().contains(AgentUnit.PATH);
+    }
+
+    /** Returns whether automatic repair is installed again. */
+    public boolean restoresRepair() {
+      return files.missing().stream().anyMatch(KeptRepair::isUnit);
     }
 
     /** Returns the kept files that the machine lacks. */

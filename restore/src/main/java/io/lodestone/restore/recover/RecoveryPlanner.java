@@ -305,7 +305,12 @@ final class RecoveryPlanner {
           }
           shown.add(
               new RecoveryOverview.Host(
-                  host.name(), member, survey.installation(), survey.files(), survey.remaining()));
+                  host.name(),
+                  member,
+                  survey.installation(),
+                  survey.files(),
+                  survey.remaining(),
+                  survey.preparation()));
         });
     return new RecoveryOverview(
         plan, origin, shown, elsewhere, source.fileForOthers().filter(any -> !elsewhere.isEmpty()));

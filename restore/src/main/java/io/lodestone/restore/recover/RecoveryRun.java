@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.collect.Comparators;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.concurrent.Deadline;
@@ -93,8 +94,12 @@ final class RecoveryRun {
             : Optional.empty();
     if (withheld.isPresent()) {
       listener.warning(withheld.get());
-    } else if (startAgents(overview) > 0) {
-      awaitBackup(overview, source);
+    } else {
+      int agents = startAgents(overview);
+      installRepairs(overview);
+      if (agents > 0) {
+        awaitBackup(overview, source);
+      }
     }
     return members;
   }
@@ -273,6 +278,17 @@ final class RecoveryRun {
       }
     }
     return started;
+  }
+
+  private void installRepairs(RecoveryOverview overview) throws InterruptedException {
+    for (RecoveryHosts.Host host : having(overview, RecoveryOverview.Host::restoresRepair)) {
+      try {
+        host.steps().installRepair();
+        listener.repairInstalled(host.name());
+      } catch (IOException | LodestoneException e) {
+        listener.repairNotInstalled(host.name(), FailureText.reason(e));
+      }
+    }
   }
 
   private void awaitBackup(RecoveryOverview overview, RecoverySource source)

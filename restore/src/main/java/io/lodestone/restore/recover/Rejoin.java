@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.MemberList;
@@ -8,6 +9,7 @@ import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.recover.RejoinJournal.Stage;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -139,6 +141,9 @@ public final class Rejoin implements AutoCloseable {
             Optional.empty());
     Installation installation = survey.installation();
     requireSupported(installation);
+    MachinePreparation preparation = member.planPreparation();
+    preparation.requireNoProblems();
+    survey.warnings().forEach(listener::warning);
     RemainingCluster cluster = findCluster(installation, last);
     member.requireInCluster(cluster.voters());
     if (request.clientUrls().isEmpty()) {
@@ -175,7 +180,8 @@ public final class Rejoin implements AutoCloseable {
             installation.name().orElseThrow(),
             installation,
             survey.with(remaining).files(),
-            remaining);
+            remaining,
+            preparation);
     return new Prepared(
         new Plan(origin, host, cluster.id(), cluster.voters(), journal.oldId()), journal);
   }
@@ -323,6 +329,7 @@ public final class Rejoin implements AutoCloseable {
   public Result run() throws IOException, InterruptedException {
     List<String> others = plan().voters();
     boolean restoresAgent = plan().host().restoresAgent();
+    boolean restoresRepair = plan().host().restoresRepair();
     RejoinJournal planned = prepared.orElseThrow().journal();
     RejoinJournal journal = planned;
     prepared = Optional.empty();
@@ -343,6 +350,14 @@ public final class Rejoin implements AutoCloseable {
         listener.agentStarted(machine.hostName());
       } catch (IOException | LodestoneException e) {
         listener.warning("cannot start the backup agent: " + e.getMessage());
+      }
+    }
+    if (restoresRepair) {
+      try {
+        member.installRepair();
+        listener.repairInstalled(machine.hostName());
+      } catch (IOException | LodestoneException e) {
+        listener.repairNotInstalled(machine.hostName(), FailureText.reason(e));
       }
     }
     return new Result(

@@ -48,6 +48,9 @@ final class RejoinRun {
   RejoinJournal run(
       Membership cluster, Precondition othersVote, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException {
+    if (!journal.reached(Stage.STARTING)) {
+      member.prepare(state.enabledUnits(journal.aside()));
+    }
     if (!journal.reached(Stage.ADDED)) {
       removeOldMember(cluster, othersVote);
       listener.rejoinStep(Step.ADD);

@@ -48,12 +48,13 @@ record Surveyor(
   }
 
   /**
-   * Finds out what a recovery to a point will do on each machine. Fails if an API server could not
-   * decrypt that point.
+   * Finds out what a recovery to a point will do on each machine. Fails if a member would not
+   * start, or an API server could not decrypt that point.
    */
   Map<Host, Survey> plan(RecoveryPlan.Point point, Optional<RecoveryPlan> resumes)
       throws IOException, InterruptedException {
     Map<Host, Survey> surveys = plan(point, resumes, Optional.empty());
+    surveys.values().forEach(one -> one.preparation().requireNoProblems());
     if (surveys.values().stream()
         .anyMatch(
             one -> one.needsValues() && one.remaining() != RecoveryOverview.Remaining.NOTHING)) {

@@ -204,6 +204,7 @@ final class UndoPlanner {
     Map<Host, Survey> surveys;
     try {
       surveys = surveyor.forUndo(undone, old).find(undone.madeAt());
+      surveys.values().forEach(one -> one.preparation().requireNoProblems());
     } catch (LodestoneException e) {
       throw new Obstacle(String.valueOf(e.getMessage()));
     }

@@ -437,6 +437,24 @@ final class RecoveryTest {
   }
 
   @Test
+  void refusesForceNewClusterBeforeAnythingStops() throws Exception {
+    Event edit =
+        () ->
+            write(
+                "/etc/systemd/system/etcd.service.d/force.conf",
+                "Environment=ETCD_FORCE_NEW_CLUSTER=true");
+
+    assertThatThrownBy(
+            () ->
+                run(fromBackup().replacingRunningCluster().reportingTo(before(Step.RESTORE, edit))))
+        .hasMessageContaining("force-new-cluster");
+    try (Recovery again = fromBackup().replacingRunningCluster()) {
+      assertThatThrownBy(again::plan).hasMessageContaining("force-new-cluster");
+    }
+    awaitKeys("early", "late");
+  }
+
+  @Test
   void refusesPointWhoseSecretsNoKeyDecrypts() throws Exception {
     write(
         "/etc/systemd/system/kube-apiserver.service",

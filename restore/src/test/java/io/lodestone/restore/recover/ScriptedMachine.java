@@ -70,6 +70,8 @@ final class ScriptedMachine {
                 initialCluster,
                 electionMillis,
                 electionMillis / 10));
+    Files.deleteIfExists(machine.resolve("/usr/bin/etcd"));
+    Files.createSymbolicLink(machine.resolve("/usr/bin/etcd"), EtcdRelease.of("3.5").etcd());
     Verify.verify(machine.resolve("/usr/bin/systemctl").toFile().setExecutable(true));
   }
 

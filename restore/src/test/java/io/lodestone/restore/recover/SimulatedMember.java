@@ -9,6 +9,7 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.testkit.simulation.SimulatedProcess;
@@ -252,6 +253,19 @@ final class SimulatedMember implements LocalMember, Peers, PeerSearch.Ports {
   public void startAgent() {
     throw new AssertionError("no survey has asked for an agent");
   }
+
+  @Override
+  public void installRepair() {
+    throw new AssertionError("no survey has asked for a repair");
+  }
+
+  @Override
+  public MachinePreparation planPreparation() {
+    return MachinePreparation.NONE;
+  }
+
+  @Override
+  public void prepare(Path units) {}
 
   @Override
   public boolean runsAgent() {

@@ -311,6 +311,9 @@ public final class RecoverCommand implements Callable<Integer> {
             .fact("aside", result.aside());
       }
       output.print(report);
+      if (!dryRun) {
+        display.printLeftToDo();
+      }
       return ExitCodes.DONE;
     }
   }

@@ -9,6 +9,8 @@ import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.KeptUnits;
+import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.StaticPod;
 import io.lodestone.restore.recover.ControlPlaneAdvice;
@@ -25,6 +27,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +43,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   private List<String> leftOut = List.of();
   private List<String> toRestart = List.of();
   private final Set<String> withControlPlane = new HashSet<>();
+  private final List<String> leftToDo = new ArrayList<>();
   private boolean startedAgent;
   private boolean backedUp;
 
@@ -109,10 +113,16 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               + String.join(", ", toRestart)
               + " are not part of this plan, and would keep stale caches: add them to --hosts, or restart them afterwards");
     }
-    if (advice.etcdHasMoved()) {
+    if (advice.etcdHasMoved() && withControlPlane.isEmpty()) {
       warning(
-          "etcd has moved since this point, and stays where it is now. The point's kubeadm-config may still say etcd.local, or name former members:"
-              + " before the next 'kubeadm upgrade' or 'kubeadm join', correct it with 'kubectl -n kube-system edit configmap kubeadm-config'");
+          "etcd has moved since this point, and the plan has no control plane from which to correct kubeadm-config: add them to --hosts");
+      leftToDo.add(
+          "before the next 'kubeadm upgrade' or 'kubeadm join', make the section etcd match the API server's --etcd-* flags: kubectl -n kube-system edit configmap kubeadm-config");
+    } else if (advice.etcdHasMoved()) {
+      err.println("In Kubernetes:");
+      line(
+          "correct",
+          "the ConfigMap kubeadm-config, since etcd has moved after this point and stays where it is now");
     }
   }
 
@@ -162,6 +172,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                     : ", a control plane that uses " + installation.member().describe())
                 + ":"));
     Remaining remaining = host.remaining();
+    MachinePreparation preparation = host.preparation();
+    preparation.users().forEach(user -> line("create", "the system user " + user));
+    preparation.groups().forEach(group -> line("create", "the system group " + group));
     if (remaining.stopsServices()) {
       line("stop", names(Lists.reverse(installation.services())));
     }
@@ -186,10 +199,23 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
         line("then start", names(installation.dependents()));
       }
     }
+    preparation.units().forEach(unit -> line("enable", unit + ", as it was"));
     if (host.restoresAgent()) {
       line(
           "install",
           "the backup agent, with its last settings; for a copy of a cluster, use --no-agent");
+    }
+    if (host.restoresRepair()) {
+      line("install", "automatic repair, as it was");
+    }
+    for (String other : preparation.otherMembers()) {
+      leftToDo.add(
+          other
+              + " on "
+              + host.name()
+              + " is back without its data. Before the next reboot, recover its cluster, or run there: lodestone recover --rejoin --installation "
+              + ShellWords.quote(other)
+              + " --via URL");
     }
   }
 
@@ -202,6 +228,10 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               + ", in "
               + String.join(", ", folders(files.missing())));
     }
+    files.missing().stream()
+        .filter(file -> KeptUnits.unitOf(file).isPresent())
+        .forEach(
+            file -> line("add", (KeptUnits.isDropIn(file) ? "the drop-in " : "the unit ") + file));
     files.rewritten().forEach(file -> line("adapt", file));
     files
         .replaced()
@@ -248,6 +278,22 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   public void agentStarted(String host) {
     startedAgent = true;
     err.println(KeyText.visible(host + ": started the backup agent"));
+  }
+
+  @Override
+  public void repairInstalled(String host) {
+    err.println(KeyText.visible(host + ": installed automatic repair"));
+  }
+
+  @Override
+  public void repairNotInstalled(String host, String reason) {
+    RecoveryListener.super.repairNotInstalled(host, reason);
+    leftToDo.add(
+        "turn automatic repair on again on " + host + ": sudo lodestone init --auto-repair");
+  }
+
+  void printLeftToDo() {
+    leftToDo.forEach(step -> err.println(KeyText.visible("next:  " + step)));
   }
 
   @Override
@@ -422,6 +468,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               "next:  restart kube-apiserver, kube-controller-manager and kube-scheduler on "
                   + String.join(", ", toRestart)));
     }
+    printLeftToDo();
     BackupState backup = backupState(overview, withoutAgent);
     if (backup != BackupState.NO_AGENT) {
       err.println("next:  check the backup with 'lodestone status'");

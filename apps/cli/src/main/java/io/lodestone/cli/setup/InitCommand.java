@@ -207,7 +207,8 @@ public final class InitCommand implements Callable<Integer> {
       say("using " + file + " as it is; options that describe the backup are ignored");
       machines(file, location).extend(() -> commandsOnHosts(file));
       Report report = new Report().fact("settings", file);
-      output.print(hosts.isEmpty() ? report.detail("hosts", hosts) : report.fact("hosts", hosts));
+      output.print(report.fact("hosts", hosts));
+      sayReadiness(file, location);
       return ExitCodes.DONE;
     }
     BackupSetup.requireNoSettings(file);
@@ -221,8 +222,13 @@ public final class InitCommand implements Callable<Integer> {
     } finally {
       endBar();
     }
+    sayReadiness(file, location);
     print(machines, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
     return ExitCodes.DONE;
+  }
+
+  private void sayReadiness(Path file, SettingsLocation location) {
+    ReadinessDisplay.afterSetup(file, name, location.environment()).forEach(this::say);
   }
 
   private MachineSetup machines(Path file, SettingsLocation location) {

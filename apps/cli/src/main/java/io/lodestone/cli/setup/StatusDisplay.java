@@ -7,6 +7,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.backup.status.Coverage;
+import io.lodestone.backup.status.RecoveryStatus;
 import io.lodestone.backup.status.RequestEstimate;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
@@ -60,6 +61,7 @@ final class StatusDisplay {
     addRemarks(json, "problem", status.problems());
     addRemarks(json, "warning", status.warnings());
     addCoverage(json, new CoverageDisplay(status.coverage(), now), "  ");
+    addRecovery(json, status.recovery());
     status.rehearsal().ifPresent(rehearsal -> addRehearsal(json, rehearsal, now));
     status.requests().ifPresent(requests -> addRequests(json, requests));
     ArrayNode predecessors = json.putArray("predecessors");
@@ -67,6 +69,15 @@ final class StatusDisplay {
     if (status.earlier().stream().anyMatch(one -> one.keptBecause().isEmpty())) {
       lines.add("  " + thinning.get());
     }
+  }
+
+  private void addRecovery(ObjectNode json, RecoveryStatus recovery) {
+    ObjectNode fields = json.putObject("recovery").put("state", ReadinessDisplay.label(recovery));
+    recovery.programs().forEach(fields.putArray("programs")::add);
+    recovery.missing().stream()
+        .map(BackupStatus.Remark::text)
+        .forEach(fields.putArray("missing")::add);
+    lines.add("  " + ReadinessDisplay.line(recovery));
   }
 
   /** A failed one is among the warnings. */

@@ -24,8 +24,10 @@ public final class AgentFiles {
     return UnitFile.variablesIn(text);
   }
 
+  /** Automatic repair counts too, since it runs with the agent's settings. */
   public static boolean includes(String path) {
-    return Path.of(path).normalize().startsWith("/etc/lodestone");
+    return Path.of(path).normalize().startsWith("/etc/lodestone")
+        || path.endsWith(RepairUnit.DROP_IN);
   }
 
   public static Optional<KeptFile> settingsIn(List<KeptFile> files) {

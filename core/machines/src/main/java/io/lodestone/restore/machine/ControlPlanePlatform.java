@@ -12,7 +12,7 @@ final class ControlPlanePlatform implements Platform {
       List.of("kube-apiserver", "kube-controller-manager", "kube-scheduler");
 
   /** Not /var/lib/etcd, where a retired member's data must stay as they are. */
-  private static final String NO_DATA = "/var/lib/lodestone-recover/no-member";
+  static final String NO_DATA = "/var/lib/lodestone-recover/no-member";
 
   /** Empty unless the machine has an API server that needs no member beside it. */
   static Optional<Installation> find(Machine machine) throws IOException, InterruptedException {
@@ -84,5 +84,11 @@ final class ControlPlanePlatform implements Platform {
   @Override
   public boolean hasNodeRole() {
     return true;
+  }
+
+  @Override
+  public Optional<Installation> controlPlane(MachineScan scan)
+      throws IOException, InterruptedException {
+    return find(scan.machine());
   }
 }

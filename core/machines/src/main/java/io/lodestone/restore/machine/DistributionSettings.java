@@ -44,24 +44,39 @@ public final class DistributionSettings {
     if (unit.program().equals("k0s")) {
       return flags.get("data-dir").orElse("/var/lib/k0s");
     }
+    return flags
+        .get("d")
+        .orElse(setting(machine, unit, "data-dir").orElse("/var/lib/rancher/" + unit.program()));
+  }
+
+  /** Returns a setting of k3s or RKE2: its flag, else its variable, else that of the last file. */
+  static Optional<String> setting(Machine machine, UnitFile unit, String name) throws IOException {
     Optional<String> given =
-        flags.get("data-dir").or(() -> flags.get("d")).or(() -> variable(unit, "DATA_DIR"));
+        EtcdSettings.flags(unit.command())
+            .get(name)
+            .or(() -> variable(unit, name.toUpperCase(Locale.ROOT).replace('-', '_')));
     if (given.isPresent()) {
-      return given.get();
+      return given;
     }
+    return configFiles(machine, unit).stream()
+        .flatMap(path -> machine.find(path).stream())
+        .map(file -> YamlNode.read(file).get(name).text())
+        .filter(value -> !value.isEmpty())
+        .reduce((earlier, later) -> later);
+  }
+
+  /** Returns the configuration file of k3s or RKE2, then its drop-ins in order. */
+  static List<String> configFiles(Machine machine, UnitFile unit) throws IOException {
     String config =
-        configFlag(flags)
+        configFlag(EtcdSettings.flags(unit.command()))
             .or(() -> variable(unit, "CONFIG_FILE"))
             .orElse("/etc/rancher/" + unit.program() + "/config.yaml");
-    Stream<String> dropIns =
-        machine.list(config + ".d").stream()
-            .filter(name -> name.matches("(?i).*\\.ya?ml"))
-            .map(name -> config + ".d/" + name);
-    return Stream.concat(Stream.of(config), dropIns)
-        .flatMap(path -> machine.find(path).stream())
-        .map(file -> YamlNode.read(file).get("data-dir").text())
-        .filter(directory -> !directory.isEmpty())
-        .reduce("/var/lib/rancher/" + unit.program(), (earlier, later) -> later);
+    return Stream.concat(
+            Stream.of(config),
+            machine.list(config + ".d").stream()
+                .filter(name -> name.matches("(?i).*\\.ya?ml"))
+                .map(name -> config + ".d/" + name))
+        .toList();
   }
 
   /**

@@ -1,17 +1,21 @@
 package io.lodestone.restore.machine;
 
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Enables the units that a recovery has started, so that they survive a reboot, and disables them
- * again in an undo. Both may be repeated. Immutable.
+ * Enables the units that a recovery has started or put back, so that they survive a reboot, and
+ * disables them again in an undo. Both may be repeated. Immutable.
  *
  * @param folder gets an empty file for each unit, before that is enabled
  */
@@ -39,8 +43,13 @@ public record EnabledUnits(Machine machine, Installation installation, Path fold
     return warnings;
   }
 
+  /** Adds a unit to those that {@link #enable} enables, also in a run that is resumed. */
+  void schedule(String unit) throws IOException {
+    DurableFiles.replace(PrivateFiles.createDirectories(folder).resolve(unit), "");
+  }
+
   private boolean tryEnable(SystemdService service) throws IOException, InterruptedException {
-    DurableFiles.replace(PrivateFiles.createDirectories(folder).resolve(service.unit()), "");
+    schedule(service.unit());
     return new Systemctl(machine).attempt("enable", "--", service.unit()).exitCode() == 0;
   }
 
@@ -58,10 +67,19 @@ public record EnabledUnits(Machine machine, Installation installation, Path fold
     return new Systemctl(machine).hasFileState(service.unit(), state);
   }
 
-  private List<SystemdService> units() {
-    return installation.services().stream()
-        .filter(SystemdService.class::isInstance)
-        .map(SystemdService.class::cast)
-        .toList();
+  private List<SystemdService> units() throws IOException {
+    Map<String, SystemdService> units = new LinkedHashMap<>();
+    for (Service service : installation.services()) {
+      if (service instanceof SystemdService own) {
+        units.put(own.unit(), own);
+      }
+    }
+    if (Files.isDirectory(folder)) {
+      for (Path scheduled : InPlaceDirectory.content(folder)) {
+        String unit = scheduled.getFileName().toString();
+        units.put(unit, new SystemdService(unit, Optional.empty(), false));
+      }
+    }
+    return List.copyOf(units.values());
   }
 }

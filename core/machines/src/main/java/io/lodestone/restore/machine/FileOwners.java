@@ -16,6 +16,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Creates a member's missing data directory, and gives files to its user. */
 public final class FileOwners {
@@ -105,6 +106,22 @@ public final class FileOwners {
       createOpenDirectories(DurableFiles.parent(path));
       Files.setPosixFilePermissions(
           Files.createDirectory(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+  }
+
+  /**
+   * Gives a new file or directory the SELinux label of its path, if the machine has such labels.
+   */
+  static void relabel(Machine machine, Path path) throws IOException, InterruptedException {
+    if (machine.hasProgram("restorecon")) {
+      Machine.Outcome outcome = machine.run("restorecon", "-R", "--", path.toString());
+      if (outcome.exitCode() != 0) {
+        LoggerFactory.getLogger(FileOwners.class)
+            .atWarn()
+            .addKeyValue("path", path)
+            .addKeyValue("reason", outcome.output().strip())
+            .log("restorecon has failed");
+      }
     }
   }
 }

@@ -1,14 +1,17 @@
 package io.lodestone.restore.machine;
 
-import com.google.protobuf.ByteString;
+import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.YamlFile;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,11 +46,10 @@ public final class FileReferences {
   private FileReferences() {}
 
   public static List<Reference> in(KeptFile file) {
-    String text =
-        file.content()
-            .filter(any -> isSettings(file.path()))
-            .map(ByteString::toStringUtf8)
-            .orElse("");
+    return isSettings(file.path()) ? in(file, file.text()) : List.of();
+  }
+
+  private static List<Reference> in(KeptFile file, String text) {
     boolean manifest = file.path().startsWith(StaticPod.MANIFESTS);
     // Other pods may name files of their images.
     boolean essential = !manifest || CONTROL_PLANE.matcher(Machine.baseName(file.path())).matches();
@@ -65,8 +67,9 @@ public final class FileReferences {
         .toList();
   }
 
+  /** The manifests that k3s and RKE2 deploy name only files inside their pods. */
   static boolean isSettings(String path) {
-    return SETTINGS.matcher(path).matches();
+    return SETTINGS.matcher(path).matches() && !path.contains(RancherPlatform.MANIFESTS);
   }
 
   private static boolean isPath(String text) {
@@ -99,11 +102,34 @@ public final class FileReferences {
   /** Returns the required paths that these files name and do not include, in order. */
   public static List<String> notKept(Collection<KeptFile> files) {
     Set<String> kept = files.stream().map(KeptFile::path).collect(Collectors.toSet());
-    return files.stream()
-        .flatMap(file -> in(file).stream())
+    return required(files).stream().filter(path -> !kept.contains(path)).toList();
+  }
+
+  /**
+   * Returns the paths that these files require, in order. What a drop-in has reset does not count.
+   */
+  public static List<String> required(Collection<KeptFile> files) {
+    FileSetNotes notes = FileSetNotes.in(List.copyOf(files));
+    Map<Optional<String>, List<KeptFile>> byUnit =
+        files.stream()
+            .filter(file -> !KeptUnits.isAlias(file, notes))
+            .collect(Collectors.groupingBy(file -> KeptUnits.unitOf(file.path())));
+    List<Reference> inEffect = new ArrayList<>();
+    Set<String> switchedOff = new HashSet<>();
+    byUnit.forEach(
+        (unit, parts) -> {
+          if (unit.isPresent()) {
+            inEffect.addAll(in(parts.get(0), KeptUnits.effectiveText(parts)));
+            parts.forEach(part -> in(part).forEach(named -> switchedOff.add(named.path())));
+          }
+        });
+    inEffect.forEach(named -> switchedOff.remove(named.path()));
+    byUnit.getOrDefault(Optional.empty(), List.of()).stream()
+        .filter(file -> !switchedOff.contains(file.path()))
+        .forEach(file -> inEffect.addAll(in(file)));
+    return inEffect.stream()
         .filter(Reference::required)
         .map(Reference::path)
-        .filter(path -> !kept.contains(path))
         .distinct()
         .sorted()
         .toList();

@@ -12,6 +12,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,8 @@ import java.util.stream.Stream;
  * Immutable.
  */
 public final class FileRestore {
+  private static final FileTime LONG_AGO = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
+
   private final Machine machine;
   private final List<KeptFile> kept;
   private final FileSetNotes notes;
@@ -85,6 +89,9 @@ public final class FileRestore {
     List<String> differing = new ArrayList<>();
     List<String> renewed = new ArrayList<>();
     for (KeptFile file : kept) {
+      if (InstallationRecord.includes(file.path())) {
+        continue;
+      }
       Path place = StaticPod.currentPlace(machine, file.path());
       if (file.contentBase64().isPresent() && isAbsent(place)) {
         missing.add(file.path());
@@ -121,7 +128,7 @@ public final class FileRestore {
       Path own = StaticPod.currentPlace(machine, file.path());
       if (content.isPresent()
           && (Files.notExists(own) || needsWriting(file, own))
-          && !isUnitAlias(file)) {
+          && !KeptUnits.isAlias(file, notes)) {
         Path place = Machine.below(tree, file.path());
         PrivateFiles.createDirectories(DurableFiles.parent(place));
         Files.write(place, content.get().toByteArray());
@@ -130,13 +137,25 @@ public final class FileRestore {
     return machine.withPreview(tree);
   }
 
-  /** As a plain file, an alias such as Debian's etcd2.service would look like a second member. */
-  private boolean isUnitAlias(KeptFile file) {
-    return file.path().endsWith(".service")
-        && notes
-            .linkTarget(file.path())
-            .filter(target -> !Machine.baseName(target).equals(Machine.baseName(file.path())))
-            .isPresent();
+  /** Returns the files and directories that {@link #putBack} will write. */
+  List<KeptFile> pending() throws IOException {
+    List<KeptFile> pending = new ArrayList<>();
+    for (KeptFile file : kept) {
+      if (needsWriting(file, StaticPod.currentPlace(machine, file.path()))) {
+        pending.add(file);
+      }
+    }
+    return pending;
+  }
+
+  /** Makes the restored files below these paths older than any copy of them in the data. */
+  public void backdate(List<Path> paths) throws IOException {
+    for (KeptFile file : kept) {
+      Path place = machine.resolve(file.path());
+      if (paths.stream().anyMatch(Path.of(file.path())::startsWith) && Files.isRegularFile(place)) {
+        Files.setLastModifiedTime(place, LONG_AGO);
+      }
+    }
   }
 
   /**
@@ -144,7 +163,8 @@ public final class FileRestore {
    *
    * @param saved the tree that receives the files that are replaced
    */
-  public void putBack(Installation installation, Path saved) throws IOException {
+  public void putBack(Installation installation, Path saved)
+      throws IOException, InterruptedException {
     List<KeptFile> pending = new ArrayList<>(kept);
     while (!pending.isEmpty()) {
       KeptFile file =
@@ -157,6 +177,7 @@ public final class FileRestore {
           copy(place, Machine.below(saved, path));
         }
         write(file, place);
+        FileOwners.relabel(machine, place);
       }
     }
   }

@@ -104,7 +104,7 @@ public record Installation(
   }
 
   public boolean hasMember() {
-    return kind != Kind.EXTERNAL;
+    return !(member instanceof ExternalEtcd);
   }
 
   /** The member's client URL, or all that a control plane without a member uses. */

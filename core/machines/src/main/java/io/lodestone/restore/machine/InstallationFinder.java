@@ -99,14 +99,17 @@ public final class InstallationFinder {
       return controlPlane.get();
     }
     Optional<MemberDescription> member = choose(named);
-    Optional<Installation> found =
-        member.isPresent()
-            ? member.map(MemberDescription::installation)
-            : ControlPlanePlatform.find(machine);
-    if (found.isEmpty()) {
-      throw none(named);
+    if (member.isPresent()) {
+      return member.get().installation();
     }
-    return found.get();
+    MachineScan scan = new MachineScan(machine, named);
+    for (Platform platform : Platforms.all()) {
+      Optional<Installation> found = platform.controlPlane(scan);
+      if (found.isPresent()) {
+        return found.get();
+      }
+    }
+    throw none(named);
   }
 
   /** Whether the members here are only retired ones, or of other clusters than the API server's. */

@@ -44,7 +44,12 @@ public final class KubeadmConfig {
   }
 
   public String etcdSection() throws IOException, InterruptedException {
-    return find(kubectl.get(MAP, NAMESPACE).path("data").path(DOCUMENT).asText()).group();
+    return find(document()).group();
+  }
+
+  /** Returns the empty string if the cluster has no such ConfigMap. */
+  String document() throws IOException, InterruptedException {
+    return kubectl.get(MAP, NAMESPACE).path("data").path(DOCUMENT).asText();
   }
 
   /** Fails if somebody else changes the ConfigMap at the same time. */

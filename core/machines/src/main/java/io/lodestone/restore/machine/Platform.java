@@ -1,5 +1,6 @@
 package io.lodestone.restore.machine;
 
+import io.lodestone.repository.files.KeptFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,8 +84,26 @@ public interface Platform {
   }
 
   /** Returns the files and directories that must go back to the same point as the data. */
-  default List<Path> filesTiedToData(Installation installation) {
+  default List<Path> filesTiedToData(
+      Machine preview, Installation installation, List<KeptFile> kept) throws IOException {
     return List.of();
+  }
+
+  /** Returns the paths or names of the programs that start and stop a member. */
+  default List<String> programs(MemberDescription member) {
+    return member.program().stream().toList();
+  }
+
+  /** Returns why the platform would not start on restored data, with these kept files put back. */
+  default List<StartProblem> problems(
+      Machine preview, Installation installation, List<KeptFile> kept) throws IOException {
+    return List.of();
+  }
+
+  /** Returns this platform's control plane on a machine, if it runs there without a member. */
+  default Optional<Installation> controlPlane(MachineScan scan)
+      throws IOException, InterruptedException {
+    return Optional.empty();
   }
 
   /** Adds what the platform expects beside a member's restored data. */

@@ -1,16 +1,23 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.files.KeptFile;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * The etcd inside a k3s or RKE2 server. The server runs the control plane itself, and writes etcd's
@@ -19,9 +26,71 @@ import java.util.stream.Stream;
  * @param afterStop a program that ends what the server leaves running
  */
 record RancherPlatform(Installation.Kind kind, Optional<String> afterStop) implements Platform {
+  static final String MANIFESTS = "/server/manifests/";
+
+  private static final String NODE_IDENTITY = "/etc/rancher/node";
+
+  /** The server writes these again at each start, and RKE2's hold whole charts. */
+  private static final Pattern PACKAGED =
+      Pattern.compile(
+          "metrics-server|(ccm|coredns|local-storage|rolebindings|runtimes|traefik|(rke2|harvester|rancher-vsphere)-.*(?<!-config))\\.yaml");
+
   @Override
-  public List<String> names(MachineScan scan) {
-    return scan.unitsRunning(kind.toString(), "server");
+  public List<String> names(MachineScan scan) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (String name : scan.unitsRunning(kind.toString(), "server")) {
+      if (!disablesEtcd(scan.machine(), scan.unit(name))) {
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  private static boolean disablesEtcd(Machine machine, UnitFile unit) throws IOException {
+    try {
+      return isOn(machine, unit, "disable-etcd");
+    } catch (InvalidConfigException e) {
+      return false; // Describing the server reports its broken configuration.
+    }
+  }
+
+  private static boolean isOn(Machine machine, UnitFile unit, String setting) throws IOException {
+    return DistributionSettings.setting(machine, unit, setting)
+        .orElse("")
+        .matches("(?i)t|true|1|yes|on");
+  }
+
+  /** A server with {@code disable-etcd} reaches the others' members through a proxy on loopback. */
+  @Override
+  public Optional<Installation> controlPlane(MachineScan scan)
+      throws IOException, InterruptedException {
+    Machine machine = scan.machine();
+    for (String name : scan.unitsRunning(kind.toString(), "server")) {
+      if (disablesEtcd(machine, scan.unit(name))) {
+        Installation.ClientAccess access = access(serverOf(machine, scan.unit(name)));
+        return Optional.of(
+            new Installation(
+                kind,
+                Optional.empty(),
+                List.of(),
+                ControlPlanePlatform.NO_DATA,
+                Optional.empty(),
+                Optional.empty(),
+                access,
+                new ExternalEtcd(List.of(access.endpoint())),
+                List.of(SystemdService.found(machine, name, afterStop))));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String serverOf(Machine machine, UnitFile unit) throws IOException {
+    return DistributionSettings.dataDirectory(machine, unit) + "/server";
+  }
+
+  private static Installation.ClientAccess access(String server) {
+    return Installation.ClientAccess.onLoopback(
+        server + "/tls/etcd/server-ca.crt", server + "/tls/etcd/client");
   }
 
   @Override
@@ -29,7 +98,7 @@ record RancherPlatform(Installation.Kind kind, Optional<String> afterStop) imple
       throws IOException, InterruptedException {
     Machine machine = scan.machine();
     UnitFile unit = scan.unit(name);
-    String server = DistributionSettings.dataDirectory(machine, unit) + "/server";
+    String server = serverOf(machine, unit);
     String data = server + "/db/etcd";
     if (machine.find(server + "/db/state.db").isPresent() && machine.find(data).isEmpty()) {
       throw new LodestoneException(
@@ -40,7 +109,7 @@ record RancherPlatform(Installation.Kind kind, Optional<String> afterStop) imple
         machine.find(data + "/config").isPresent()
             ? EtcdSettings.ofFile(machine, data + "/config")
             : new EtcdSettings(Map.of());
-    String tls = server + "/tls/etcd/";
+
     return MemberDescription.ofDistribution(
         machine,
         unit,
@@ -51,7 +120,7 @@ record RancherPlatform(Installation.Kind kind, Optional<String> afterStop) imple
             data,
             Optional.empty(),
             Optional.empty(),
-            Installation.ClientAccess.onLoopback(tls + "server-ca.crt", tls + "client"),
+            access(server),
             SystemdService.found(machine, unit.name(), afterStop),
             List.of()));
   }
@@ -64,14 +133,38 @@ record RancherPlatform(Installation.Kind kind, Optional<String> afterStop) imple
                 "/etc/systemd/system/{k3s,rke2-server}*",
                 "/etc/{default,sysconfig}/{k3s,rke2-server}",
                 "/etc/rancher/" + kind + "/config.yaml*",
-                "/etc/rancher/node/password"));
+                "/etc/rancher/" + kind + "/{registries,audit-policy}.yaml",
+                NODE_IDENTITY + "/{password,id}"));
     for (String directory :
         Iterables.concat(
             List.of("/var/lib/rancher/" + kind), DistributionSettings.dataDirectories(machine))) {
       files.add(directory + "/server/{token,tls,cred}");
       files.add(directory + "/server/db/etcd/{name,config}");
+      files.addAll(userManifests(machine, directory + MANIFESTS));
     }
     return files;
+  }
+
+  /** Large manifests must not keep the token and the certificates out of the backup. */
+  private static List<String> userManifests(Machine machine, String folder) throws IOException {
+    List<String> globs = new ArrayList<>();
+    long room = FileSets.MAX_BYTES / 2;
+    for (String name : Sets.filter(machine.list(folder), one -> !PACKAGED.matcher(one).matches())) {
+      try (Stream<Path> tree =
+          Files.walk(machine.resolve(folder + name), FileVisitOption.FOLLOW_LINKS)) {
+        long bytes = tree.mapToLong(file -> file.toFile().length()).sum();
+        if (bytes <= room) {
+          room -= bytes;
+          globs.add(folder + name.replaceAll("[*?\\[{\\\\]", "\\\\$0"));
+        } else {
+          LoggerFactory.getLogger(RancherPlatform.class)
+              .atWarn()
+              .addKeyValue("path", folder + name)
+              .log("this manifest is too large to be kept");
+        }
+      }
+    }
+    return globs;
   }
 
   @Override
@@ -90,11 +183,51 @@ record RancherPlatform(Installation.Kind kind, Optional<String> afterStop) imple
     };
   }
 
-  /** The server refuses to start if these differ from their copies in etcd and are newer. */
+  /** The server compares these with their copies in etcd, and refuses to start on newer ones. */
   @Override
-  public List<Path> filesTiedToData(Installation installation) {
-    Path server = Path.of(installation.dataDirectory(), "../..").normalize();
-    return Stream.of("tls", "cred", "token").map(server::resolve).toList();
+  public List<Path> filesTiedToData(Machine preview, Installation installation, List<KeptFile> kept)
+      throws IOException {
+    List<String> files = new ArrayList<>(List.of(NODE_IDENTITY));
+    Optional<ServerToken> token = token(preview, installation);
+    if (token.isPresent()) {
+      Stream.of("/tls", "/cred", "/token").forEach(name -> files.add(token.get().server() + name));
+      files.addAll(token.get().changedFiles(kept));
+    }
+    return files.stream().map(Path::of).toList();
+  }
+
+  @Override
+  public List<StartProblem> problems(
+      Machine preview, Installation installation, List<KeptFile> kept) throws IOException {
+    List<StartProblem> problems = new ArrayList<>();
+    Optional<ServerToken> token = token(preview, installation);
+    if (token.isPresent()) {
+      token.get().mismatch(kept).ifPresent(problems::add);
+      if (isOn(preview, token.get().unit(), "cluster-reset")) {
+        problems.add(
+            new StartProblem(
+                "the settings of "
+                    + kind
+                    + " on "
+                    + preview.hostName()
+                    + " have cluster-reset, so it would start a cluster of its own",
+                "remove that setting"));
+      }
+    }
+    return problems;
+  }
+
+  private static Optional<ServerToken> token(Machine machine, Installation installation)
+      throws IOException {
+    Optional<UnitFile> unit = UnitFile.read(machine, installation.services().get(0).name());
+    return unit.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ServerToken(machine, unit.get(), serverOf(machine, unit.get())));
+  }
+
+  @Override
+  public List<String> programs(MemberDescription member) {
+    return Stream.concat(member.program().stream(), afterStop.stream()).toList();
   }
 
   @Override

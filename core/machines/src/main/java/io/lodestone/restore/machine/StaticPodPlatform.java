@@ -137,4 +137,9 @@ final class StaticPodPlatform implements Platform {
   public boolean hasNodeRole() {
     return true;
   }
+
+  @Override
+  public List<String> programs(MemberDescription member) {
+    return List.of("kubelet");
+  }
 }

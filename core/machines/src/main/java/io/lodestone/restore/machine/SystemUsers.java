@@ -3,6 +3,9 @@ package io.lodestone.restore.machine;
 import java.io.IOException;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /** Looks up a machine's users and groups, and creates those that a service needs. Immutable. */
@@ -25,6 +28,26 @@ public record SystemUsers(Machine machine) {
     } catch (UserPrincipalNotFoundException e) {
       return false;
     }
+  }
+
+  List<String> missingUsers(List<String> names) throws IOException {
+    List<String> missing = new ArrayList<>();
+    for (String name : new TreeSet<>(names)) {
+      if (!hasUser(name)) {
+        missing.add(name);
+      }
+    }
+    return missing;
+  }
+
+  List<String> missingGroups(List<String> names) throws IOException {
+    List<String> missing = new ArrayList<>();
+    for (String name : new TreeSet<>(names)) {
+      if (!hasGroup(name)) {
+        missing.add(name);
+      }
+    }
+    return missing;
   }
 
   private UserPrincipalLookupService names() {

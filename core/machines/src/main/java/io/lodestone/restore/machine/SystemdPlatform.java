@@ -67,7 +67,7 @@ final class SystemdPlatform implements Platform {
   }
 
   /** Returns the settings that say which member a launch starts, and on which data. */
-  private static List<Optional<String>> identity(EtcdLaunch launch) {
+  static List<Optional<String>> identity(EtcdLaunch launch) {
     EtcdSettings settings = EtcdSettings.of(launch.command(), launch.variables());
     return Stream.concat(
             Stream.of("name", "initial-advertise-peer-urls", "advertise-client-urls")

@@ -121,6 +121,11 @@ record UnitFile(
     return settings;
   }
 
+  /** Returns the values of one option, as far as no later line has reset them. */
+  static List<String> option(Machine machine, String name, String option) throws IOException {
+    return settings(machine, name, files(machine, name)).get(option);
+  }
+
   /** See {@link SystemdService#options}. */
   static Map<String, String> options(Machine machine, String name) throws IOException {
     ListMultimap<String, String> settings =

@@ -22,6 +22,12 @@ record YamlNode(Object value) {
     return found == null ? ABSENT : new YamlNode(found);
   }
 
+  List<String> names() {
+    return value instanceof Map<?, ?> map
+        ? map.keySet().stream().map(String::valueOf).toList()
+        : List.of();
+  }
+
   List<YamlNode> items() {
     return value instanceof List<?> list ? list.stream().map(YamlNode::new).toList() : List.of();
   }

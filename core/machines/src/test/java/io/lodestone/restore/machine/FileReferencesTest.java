@@ -59,4 +59,45 @@ final class FileReferencesTest {
           .doesNotContain("/optional");
     }
   }
+
+  @Test
+  void ignoresEnvironmentFilesThatDropInHasReset() {
+    assertThat(
+            FileReferences.notKept(
+                List.of(
+                    kept("/etc/old.env", "ETCD_KEY_FILE=/etc/old.key"),
+                    kept(
+                        "/etc/systemd/system/etcd.service.d/member.conf",
+                        "EnvironmentFile=\r\nEnvironmentFile=/etc/member.env\r\n"),
+                    kept(
+                        "/usr/lib/systemd/system/etcd.service",
+                        "EnvironmentFile=/etc/etcd.env\nEnvironmentFile=/etc/old.env"))))
+        .containsExactly("/etc/member.env");
+  }
+
+  @Test
+  void ignoresFlagsOfReplacedCommand() {
+    KeptFile packaged =
+        kept(
+            "/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf",
+            "Environment=\"ARGS=--kubeconfig=/etc/kubelet.conf\"\nExecStart=/usr/bin/kubelet $ARGS \\\n --config=/etc/old.yaml");
+    KeptFile standalone =
+        kept(
+            "/etc/systemd/system/kubelet.service.d/20-etcd.conf",
+            "ExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/own.yaml");
+
+    assertThat(FileReferences.notKept(List.of(packaged)))
+        .containsExactly("/etc/kubelet.conf", "/etc/old.yaml");
+    assertThat(FileReferences.notKept(List.of(standalone, packaged)))
+        .containsExactly("/etc/own.yaml");
+  }
+
+  private static KeptFile kept(String path, String text) {
+    return new KeptFile(
+        path,
+        "root",
+        "root",
+        0600,
+        Optional.of(Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))));
+  }
 }

@@ -40,7 +40,9 @@ public record FileSetNotes(List<Link> links) {
 
   /** Returns the machine's own files and directories. */
   public static List<KeptFile> without(List<KeptFile> files) {
-    return files.stream().filter(file -> !file.path().equals(PATH)).toList();
+    return files.stream()
+        .filter(file -> !file.path().equals(PATH) && !file.path().equals(EnabledUnitsNote.PATH))
+        .toList();
   }
 
   public Optional<String> linkTarget(String path) {

@@ -25,6 +25,11 @@ public record KeptFile(
     return contentBase64.map(text -> ByteString.copyFrom(Base64.getDecoder().decode(text)));
   }
 
+  /** Returns the content as UTF-8; a directory has none. */
+  public String text() {
+    return content().map(ByteString::toStringUtf8).orElse("");
+  }
+
   @Override
   public String toString() {
     return path;

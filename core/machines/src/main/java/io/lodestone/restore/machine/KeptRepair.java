@@ -1,0 +1,80 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.files.KeptFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Carries automatic repair over to a replaced machine. The backup has only the drop-in that turns
+ * it on. Its unit names the machine's own program and Java, so that is written anew. Stateless.
+ */
+public final class KeptRepair {
+  private KeptRepair() {}
+
+  /** Whether this is a drop-in that was deleted on the machine, to turn the repair off. */
+  public static boolean isTurnedOff(Machine machine, KeptFile file) throws IOException {
+    Optional<String> unit = KeptUnits.unitOf(file.path());
+    return file.path().endsWith(RepairUnit.DROP_IN)
+        && unit.isPresent()
+        && machine.find(file.path()).isEmpty()
+        && machine.find(unitPath(unit.get())).isPresent()
+        && UnitFile.read(machine, unit.get()).isPresent();
+  }
+
+  /** Returns the path of the repair's unit, if the member had one that the machine lacks. */
+  public static Optional<String> missingUnit(
+      Machine machine, Installation installation, List<KeptFile> kept) {
+    String member = installation.member().name();
+    return kept.stream()
+            .anyMatch(file -> file.path().equals(RepairUnit.FOLDER + member + RepairUnit.DROP_IN))
+        ? Optional.of(unitPath(member)).filter(path -> machine.find(path).isEmpty())
+        : Optional.empty();
+  }
+
+  public static boolean isUnit(String path) {
+    return path.startsWith(unitPath(""));
+  }
+
+  private static String unitPath(String member) {
+    return RepairUnit.FOLDER + RepairUnit.nameFor(member);
+  }
+
+  /**
+   * Installs the repair of a member that runs. Fails with a hint unless the agent's settings are
+   * back.
+   */
+  public static void install(Machine machine, MemberDescription member)
+      throws IOException, InterruptedException {
+    String cluster = clusterOf(machine, member);
+    member
+        .installation()
+        .platform()
+        .startHook(AgentUnit.of(machine, Path.of(AgentFiles.SETTINGS)), member.installation())
+        .install(cluster);
+  }
+
+  static String clusterOf(Machine machine, MemberDescription member) throws IOException {
+    YamlNode clusters =
+        FileReferences.parse(AgentFiles.SETTINGS, machine.text(AgentFiles.SETTINGS).orElse(""))
+            .get("clusters");
+    List<String> names =
+        clusters.names().stream()
+            .filter(
+                name ->
+                    clusters.names().size() == 1
+                        || ClusterAddresses.of(
+                                new EtcdSettings(clusters.get(name).get("source").flagValues())
+                                    .list("endpoints"))
+                            .includes(member))
+            .toList();
+    if (names.size() != 1) {
+      throw new LodestoneException(
+          AgentFiles.SETTINGS + " is missing, or does not tell the cluster of " + member.name(),
+          "install the repair with its settings and its cluster's name");
+    }
+    return names.get(0);
+  }
+}
