@@ -12,6 +12,7 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.KeptUnits;
 import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.SshLogin;
 import io.lodestone.restore.machine.StaticPod;
 import io.lodestone.restore.recover.ControlPlaneAdvice;
 import io.lodestone.restore.recover.RecoveredMember;
@@ -100,7 +101,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               + (overview.origin() == RecoveryOverview.Origin.NEW ? "answer no" : "--undo this")
               + ", and make the remaining machines the whole cluster: lodestone recover --hosts "
               + overview.hosts().stream()
-                  .map(host -> "root@" + host.name())
+                  .map(host -> SshLogin.suggestedFor(host.name()))
                   .collect(Collectors.joining(",")));
     }
   }

@@ -51,6 +51,11 @@ public final class SshLogin {
     return with(!rootUsesSsh || logsInWithoutPrompt(asUser, host) ? asUser : ssh, "--", host);
   }
 
+  /** Returns how a hint should name a host: with the user who ran sudo, or else with root. */
+  public static String suggestedFor(String host) {
+    return System.getProperty(SUDO_USER, "root") + "@" + host;
+  }
+
   /** Returns what to add to the hint of a failed login; nothing unless this runs under sudo. */
   static String adviceUnderSudo() {
     String user = System.getenv().getOrDefault("SUDO_USER", "root");
