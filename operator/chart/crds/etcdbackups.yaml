@@ -207,6 +207,29 @@ spec:
                 required:
                 - address
                 type: object
+              request:
+                description: An action that the operator carries out once, now.
+                properties:
+                  action:
+                    description: Take a base, run a drill, verify all objects, or
+                      accept the findings of a lineage as 'lodestone backup accept'
+                      does.
+                    pattern: ^(base|drill|verify|accept)$
+                    type: string
+                  id:
+                    default: 1
+                    description: Change this number to repeat the action.
+                    type: integer
+                  lineage:
+                    description: The lineage to accept. Later losses begin another
+                      one.
+                    type: string
+                required:
+                - action
+                type: object
+                x-kubernetes-validations:
+                - message: accept needs the lineage from the status
+                  rule: self.action != 'accept' || has(self.lineage)
               schedules:
                 default: {}
                 description: 'When tasks run: ''daily at 02:30'', ''every 6h'', a
@@ -327,6 +350,29 @@ spec:
                     description: The time.
                     type: string
                 type: object
+              lastRequest:
+                description: The last request that the operator has taken up.
+                properties:
+                  action:
+                    description: Take a base, run a drill, verify all objects, or
+                      accept the findings of a lineage as 'lodestone backup accept'
+                      does.
+                    pattern: ^(base|drill|verify|accept)$
+                    type: string
+                  id:
+                    default: 1
+                    description: Change this number to repeat the action.
+                    type: integer
+                  lineage:
+                    description: The lineage to accept. Later losses begin another
+                      one.
+                    type: string
+                required:
+                - action
+                type: object
+                x-kubernetes-validations:
+                - message: accept needs the lineage from the status
+                  rule: self.action != 'accept' || has(self.lineage)
               lineage:
                 description: The lineage being written, as shown by 'lodestone backup
                   list'. A cluster that was restored or replaced starts a new one.
@@ -363,6 +409,15 @@ spec:
                 description: The seconds of writes that would be lost if the cluster
                   vanished.
                 type: number
+              storedBytes:
+                description: The size of this lineage in the repository.
+                type: integer
+              warnings:
+                description: The verdict's warnings, and this lineage's recent mass
+                  deletions and automatic repairs.
+                items:
+                  type: string
+                type: array
               writer:
                 description: The operator pod that wrote last.
                 type: string

@@ -272,6 +272,15 @@ spec:
               version:
                 description: The versions of the members that respond.
                 type: string
+              workerImage:
+                description: The image of the operator's Jobs, which automatic repair
+                  uses too.
+                type: string
+              workerPullSecrets:
+                description: The imagePullSecrets for that image.
+                items:
+                  type: string
+                type: array
             type: object
         type: object
         x-kubernetes-validations:

@@ -105,8 +105,8 @@ spec:
                 x-kubernetes-validations:
                 - message: set names or prefixes
                   rule: has(self.names) || has(self.prefixes)
-                - message: 'a restore cannot be changed, except keys.dryRun to false:
-                    delete it, and create another one'
+                - message: 'a restore cannot be changed, except keys.dryRun or planOnly
+                    to false: delete it, and create another one'
                   rule: '(has(self.names) ? has(oldSelf.names) && self.names == oldSelf.names
                     : !has(oldSelf.names)) && (has(self.prefixes) ? has(oldSelf.prefixes)
                     && self.prefixes == oldSelf.prefixes : !has(oldSelf.prefixes))
@@ -118,6 +118,12 @@ spec:
                 description: The lineage to restore from. Needed only if several contain
                   the point; the condition then lists them.
                 type: string
+              planOnly:
+                default: false
+                description: 'With volumes.replace: find the point and run all checks,
+                  but stop nothing, and wait with the reason Planned. Set it to false
+                  to restore that point.'
+                type: boolean
               repository:
                 description: The repository to restore from, if there is no EtcdBackup.
                 properties:
@@ -155,7 +161,8 @@ spec:
               toTime:
                 description: 'The state at this time: 2026-11-01T12:00:00Z, or ''10
                   minutes ago'', counted from the creation of this resource. The default
-                  time zone is UTC.'
+                  time zone is UTC. Like --at, it also takes ''before the last mass
+                  deletion'' and ''before the last loss''.'
                 type: string
               volumes:
                 description: Write the volumes of the cluster's StatefulSet, including
@@ -224,8 +231,8 @@ spec:
             - cluster
             type: object
             x-kubernetes-validations:
-            - message: 'a restore cannot be changed, except keys.dryRun to false:
-                delete it, and create another one'
+            - message: 'a restore cannot be changed, except keys.dryRun or planOnly
+                to false: delete it, and create another one'
               rule: 'self.cluster == oldSelf.cluster && (has(self.backup) ? has(oldSelf.backup)
                 && self.backup == oldSelf.backup : !has(oldSelf.backup)) && (has(self.repository)
                 ? has(oldSelf.repository) && self.repository == oldSelf.repository
@@ -235,13 +242,15 @@ spec:
                 : !has(oldSelf.toRevision)) && (has(self.toTime) ? has(oldSelf.toTime)
                 && self.toTime == oldSelf.toTime : !has(oldSelf.toTime)) && (has(self.volumes)
                 ? has(oldSelf.volumes) && self.volumes == oldSelf.volumes : !has(oldSelf.volumes))
-                && has(self.keys) == has(oldSelf.keys)'
+                && has(self.keys) == has(oldSelf.keys) && (oldSelf.planOnly || !self.planOnly)'
             - message: set exactly one of backup and repository
               rule: has(self.backup) != has(self.repository)
             - message: toRevision and toTime cannot both be set
               rule: '!(has(self.toRevision) && has(self.toTime))'
             - message: volumes and keys cannot both be set
               rule: '!(has(self.volumes) && has(self.keys))'
+            - message: planOnly needs volumes.replace; for keys, set keys.dryRun
+              rule: '!self.planOnly || (has(self.volumes) && has(self.volumes.replace))'
           status:
             description: The restore's progress. It is Ready once it is complete.
             properties:
@@ -284,7 +293,8 @@ spec:
                   type: object
                 type: array
               dryRun:
-                description: Whether keys and keyNames only show what would be done.
+                description: Whether point, keys and keyNames only show what would
+                  be done.
                 type: boolean
               hashKv:
                 description: The HashKV of the backup's data, for a restore into volumes.
@@ -349,8 +359,14 @@ spec:
                   deleted:
                     description: Keys that are not in the backup.
                     type: integer
+                  keptExtra:
+                    description: Keys that are not in the backup, and were kept.
+                    type: integer
                   keptNewer:
                     description: Keys that keep their different value.
+                    type: integer
+                  leases:
+                    description: The new leases for restored keys.
                     type: integer
                   leftOutForLease:
                     description: Keys that were skipped because they had a lease.
@@ -360,6 +376,9 @@ spec:
                     type: integer
                   same:
                     description: Keys that already matched the backup.
+                    type: integer
+                  selected:
+                    description: All keys that were selected in the backup.
                     type: integer
                 type: object
               observedGeneration:
@@ -401,6 +420,9 @@ spec:
                   revision:
                     description: Its revision.
                     type: integer
+                  time:
+                    description: A time at which the cluster had that state.
+                    type: string
                 type: object
               reachedRevision:
                 description: The revision that the target has reached.

@@ -150,6 +150,20 @@ public final class BackupRepository extends RestoreSource {
     }
   }
 
+  /** Returns a time at which the cluster had the state of a point. May read the log after it. */
+  public Instant timeOf(BackupPoint point, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    Instant end = point.tail().map(LogTail::at).orElseGet(Instant::now);
+    if (point.leftOutRevisions() == 0) {
+      return end;
+    }
+    try (Repository repository = open(openStore(), warnings)) {
+      return new ChangeTimes(repository, warnings)
+          .nextChange(point.lineage(), point.revision())
+          .orElse(end);
+    }
+  }
+
   private BackupPoint locate(Repository repository, RecoveryTarget point) throws IOException {
     RepositorySource history = resolve(repository, point);
     return new BackupPoint(

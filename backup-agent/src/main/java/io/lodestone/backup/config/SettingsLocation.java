@@ -57,7 +57,7 @@ public record SettingsLocation(Map<String, String> environment, Path systemDirec
                             .collect(Collectors.joining(" or ")),
                     "'lodestone init REPOSITORY' creates them; "
                         + VARIABLE
-                        + " selects another file"));
+                        + " selects another file. For etcd in Kubernetes, init, status, recover and restore keys take --statefulset"));
   }
 
   /** Where new settings belong: the named file, else the machine's if this user may write it. */

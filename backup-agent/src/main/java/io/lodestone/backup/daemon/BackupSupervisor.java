@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -60,6 +61,16 @@ public final class BackupSupervisor implements AutoCloseable {
     workers.put(settings.name(), worker);
     worker.start();
     return state;
+  }
+
+  /** Queues a task of a backup outside of its schedule. Only a backup that writes runs it. */
+  public void runNow(String name, ScheduledTask task) {
+    Optional.ofNullable(workers.get(name)).ifPresent(worker -> worker.runNow(task));
+  }
+
+  /** Makes a backup renew its verdict soon. */
+  public void requestAudit(String name) {
+    Optional.ofNullable(workers.get(name)).ifPresent(ClusterWorker::requestAudit);
   }
 
   /** Stops a backup, if there is one of this name. The repository keeps all that it has. */

@@ -150,6 +150,15 @@ final class ClusterWorker {
     return plan;
   }
 
+  /** Queues a task outside of its schedule. */
+  void runNow(ScheduledTask task) {
+    tasks.announce(task);
+  }
+
+  void requestAudit() {
+    current.ifPresent(Backup::requestAudit);
+  }
+
   void start() {
     inspections.start();
     notifier.start();

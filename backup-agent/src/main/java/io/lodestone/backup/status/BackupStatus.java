@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * A cluster's backup at a glance. It is read from the repository alone, so it needs no agent, and
@@ -221,14 +222,7 @@ public record BackupStatus(
     RecoveryStatus recovery =
         RecoveryStatus.of(repository.fileSets(), members.voters(), asked.minus(delay), now);
     warnings.addAll(recovery.missing());
-    List<Mark> marks = repository.marks(lineage);
-    Map<Long, String> deleted =
-        marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();
-    for (Mark mark : marks) {
-      mark.until()
-          .filter(now::isBefore)
-          .ifPresent(until -> warnings.add(deletion(mark, until, deleted)));
-    }
+    warnings.addAll(deletions(repository, lineage, now));
     LineageOwner owner = repository.owner(lineage);
     if (!isKnown(cluster, owner)) {
       warnings.add(
@@ -267,6 +261,29 @@ public record BackupStatus(
       earlier.add(0, new Earlier(coverage, verdict.proved(), one.keptBecause(), endedBy));
     }
     return earlier;
+  }
+
+  /** Returns the automatic repairs and mass deletions of a lineage that still deserve a warning. */
+  public static List<Remark> recentIncidents(Repository repository, Lineage lineage, Instant now)
+      throws IOException {
+    return Stream.concat(
+            RepairWarnings.read(repository, lineage, List.of(), now).stream(),
+            deletions(repository, lineage, now).stream())
+        .toList();
+  }
+
+  private static List<Remark> deletions(Repository repository, Lineage lineage, Instant now)
+      throws IOException {
+    List<Remark> warnings = new ArrayList<>();
+    List<Mark> marks = repository.marks(lineage);
+    Map<Long, String> deleted =
+        marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();
+    for (Mark mark : marks) {
+      mark.until()
+          .filter(now::isBefore)
+          .ifPresent(until -> warnings.add(deletion(mark, until, deleted)));
+    }
+    return warnings;
   }
 
   private static Remark deletion(Mark mark, Instant until, Map<Long, String> deleted) {

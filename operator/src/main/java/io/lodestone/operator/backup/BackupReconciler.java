@@ -19,7 +19,6 @@ import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.operator.restore.VolumeChecks;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
-import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keeps one backup running for each {@code EtcdBackup}. Only the deletion of the resource stops a
@@ -38,16 +38,17 @@ import java.util.stream.Collectors;
  */
 public final class BackupReconciler extends ResourceReconciler<BackupResource> {
   private static final String ACCEPTED = "Accepted";
-  private static final String TASKS = "TasksSucceeded";
-  private static final String RESTORABLE = "Restorable";
+
   private static final String JOBS = "JobsCanStart";
 
   /** After this, a backup is behind, and the status of a silent writer is outdated. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  private static final int MOST_WARNINGS = 20;
   private static final Duration HISTORY_AGE = Duration.ofMinutes(10);
 
   private final BackupSupervisor supervisor;
+  private final BackupRequests requests;
   private final Map<String, RunningBackup> running = new ConcurrentHashMap<>();
   private final BackgroundCalls<StoredHistory> histories = backgroundCalls("RepositoryFailed");
 
@@ -57,6 +58,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
   public BackupReconciler(OperatorContext operator, BackupSupervisor supervisor) {
     super(operator);
     this.supervisor = supervisor;
+    this.requests = new BackupRequests(supervisor, backgroundCalls("RequestFailed"));
   }
 
   @Override
@@ -86,6 +88,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
       RunningBackup before = running.get(resource.key());
       if (before == null || !before.section().equals(section)) {
         ClusterSettings settings = SettingsSections.cluster(resource.key(), section.settings());
+        requests.forget(resource.key());
         running.put(resource.key(), new RunningBackup(section, settings, supervisor.put(settings)));
       }
       return Assessment.yes("InEffect", "the spec is in effect");
@@ -127,15 +130,19 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
             ? Assessment.no("Starting", "storing its first changes, or a base")
             : problem(state).orElseGet(() -> freshness(resource, backup, durableAt.get()));
     boolean due =
-        !isObservedWithin(status, STEADY.dividedBy(2))
+        status.durableRevision.isEmpty()
+            || !isObservedWithin(status, STEADY.dividedBy(2))
             || isReportedByAnother(status)
             || resource
                 .condition(ResourceStatus.READY)
                 .filter(old -> old.getReason().equals(ready.reason()))
                 .isEmpty();
     resource.setReady(ready);
-    resource.setCondition(TASKS, tasks(state));
-    state.verdict().ifPresent(verdict -> resource.setCondition(RESTORABLE, restorable(verdict)));
+    resource.setCondition(EtcdBackupStatus.TASKS, tasks(state));
+    state
+        .verdict()
+        .ifPresent(
+            verdict -> resource.setCondition(EtcdBackupStatus.RESTORABLE, restorable(verdict)));
     if (due) {
       status.writer = Optional.of(operator.identity());
       status.observedTime = Optional.of(ResourceStatus.time(Instant.now()));
@@ -160,7 +167,18 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
             history -> HISTORY_AGE,
             () -> StoredHistory.read(backup.settings().repository(), lineage))
         .value()
-        .ifPresent(history -> history.showIn(status));
+        .ifPresent(
+            history -> {
+              history.showIn(status);
+              status.warnings =
+                  Stream.concat(warnings(state), history.incidents().stream())
+                      .limit(MOST_WARNINGS)
+                      .toList();
+              if (history.proof().isEmpty()) {
+                requests.drillOnce(backup.settings(), lineage);
+              }
+            });
+    requests.serve(resource, backup.settings().repository());
     return true;
   }
 
@@ -171,12 +189,25 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
         .filter(verdict -> verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED))
         .ifPresent(
             verdict -> {
-              resource.setCondition(RESTORABLE, restorable(verdict));
+              resource.setCondition(EtcdBackupStatus.RESTORABLE, restorable(verdict));
               resource.getStatus().restorableTo =
                   verdict
                       .restorable()
                       .map(point -> EtcdBackupStatus.Point.of(point.revision(), point.at()));
             });
+  }
+
+  private static Stream<String> warnings(ClusterMetrics state) {
+    return state.verdict().stream()
+        .flatMap(
+            verdict ->
+                verdict.findings().stream()
+                    .filter(found -> !found.kind().isProblem())
+                    .map(found -> describe(found, verdict)));
+  }
+
+  private static String describe(BackupVerdict.Finding found, BackupVerdict verdict) {
+    return found.text() + "; " + BackupRequests.hint(found, verdict.lineage());
   }
 
   private static Optional<Assessment> problem(ClusterMetrics state) {
@@ -199,13 +230,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
             found -> {
               String reason =
                   CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, found.kind().name());
-              String message =
-                  found.text()
-                      + "; "
-                      + found.hint()
-                      + (found.remedies().contains(RepositoryRemedy.ACCEPT)
-                          ? "; 'lodestone backup accept' accepts it"
-                          : "");
+              String message = describe(found, verdict);
               return found.kind().isProblem()
                   ? Assessment.no(reason, message)
                   : Assessment.yes(reason, message);
@@ -245,6 +270,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
   @Override
   protected void forget(BackupResource resource) throws InterruptedException {
     running.remove(resource.key());
+    requests.forget(resource.key());
     supervisor.remove(resource.key());
   }
 }

@@ -30,6 +30,7 @@ record BackupSection(Map<String, Object> settings, List<String> fingerprints) {
             (name, value) ->
                 settings.put(CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_HYPHEN, name), value));
     settings.remove("cluster");
+    settings.remove("request");
 
     Map<String, AccessSettings> groups = new TreeMap<>();
     groups.put(

@@ -1,6 +1,7 @@
 package io.lodestone.operator.backup;
 
 import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.EtcdBackupStatus.Point;
 import io.lodestone.repository.DrillProof;
@@ -9,14 +10,22 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** What a repository holds of one lineage, read from its headers. Immutable. */
-record StoredHistory(LineageDescription description, Optional<DrillProof> proof) {
+record StoredHistory(
+    LineageDescription description, Optional<DrillProof> proof, List<String> incidents) {
   static StoredHistory read(RepositorySettings settings, Lineage lineage) throws IOException {
     try (ObjectStore store = settings.open()) {
       Repository repository = Repository.open(store, settings.cipher());
-      return new StoredHistory(repository.describe(lineage), repository.lastProof(lineage));
+      return new StoredHistory(
+          repository.describe(lineage),
+          repository.lastProof(lineage),
+          BackupStatus.recentIncidents(repository, lineage, Instant.now()).stream()
+              .map(one -> one.text() + "; " + one.hint())
+              .toList());
     }
   }
 
@@ -26,6 +35,7 @@ record StoredHistory(LineageDescription description, Optional<DrillProof> proof)
         description.ranges().stream()
             .findFirst()
             .map(range -> Point.of(range.firstRevision(), range.from().plusSeconds(1)));
+    status.storedBytes = Optional.of(description.storedBytes());
     status.gaps = Optional.of(description.gaps().size());
     status.lastBase =
         description.bases().stream()

@@ -35,6 +35,8 @@ public final class ClusterReconciler extends ResourceReconciler<ClusterResource>
 
   @Override
   protected Duration step(ClusterResource resource) throws IOException {
+    resource.getStatus().workerImage = Optional.of(operator.pods().image());
+    resource.getStatus().workerPullSecrets = operator.pods().imagePullSecrets();
     References references = operator.references(resource);
     Optional<Assessment> scaled =
         resource

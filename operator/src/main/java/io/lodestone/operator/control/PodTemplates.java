@@ -2,6 +2,7 @@ package io.lodestone.operator.control;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -62,6 +63,16 @@ public final class PodTemplates {
       throw new InvalidConfigException(file + " has no container with an image", hint);
     }
     return new PodTemplates(template);
+  }
+
+  public String image() {
+    return container(template).getImage();
+  }
+
+  public List<String> imagePullSecrets() {
+    return template.getSpec().getImagePullSecrets().stream()
+        .map(LocalObjectReference::getName)
+        .toList();
   }
 
   public TemplateSecrets secrets() {

@@ -88,7 +88,23 @@ public record EtcdBackupSpec(
     @JsonPropertyDescription(
             "When tasks run: 'daily at 02:30', 'every 6h', a cron expression, or never.")
         @Default("{}")
-        TaskSchedules schedules) {
+        TaskSchedules schedules,
+    @JsonPropertyDescription("An action that the operator carries out once, now.")
+        Optional<Request> request) {
+
+  /** A one-time action. */
+  @ValidationRule(
+      value = "self.action != 'accept' || has(self.lineage)",
+      message = "accept needs the lineage from the status")
+  public record Request(
+      @JsonPropertyDescription(
+              "Take a base, run a drill, verify all objects, or accept the findings of a lineage as 'lodestone backup accept' does.")
+          @Required
+          @Pattern("^(base|drill|verify|accept)$")
+          String action,
+      @JsonPropertyDescription("The lineage to accept. Later losses begin another one.")
+          Optional<String> lineage,
+      @JsonPropertyDescription("Change this number to repeat the action.") @Default("1") long id) {}
 
   /** The receivers of notifications. Their URLs are secrets. */
   public record Notifications(

@@ -3,6 +3,7 @@ package io.lodestone.operator.crd;
 import com.fasterxml.jackson.annotation.JsonClassDescription;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** What a backup has stored. */
@@ -13,6 +14,9 @@ import java.util.Optional;
         + " they last ran. JobsCanStart says whether this namespace has the Secrets that a"
         + " restore Job needs.")
 public final class EtcdBackupStatus extends ResourceStatus {
+  public static final String TASKS = "TasksSucceeded";
+  public static final String RESTORABLE = "Restorable";
+
   @JsonPropertyDescription("When the writer last reported, which it does every ten seconds.")
   public Optional<String> observedTime = Optional.empty();
 
@@ -49,6 +53,16 @@ public final class EtcdBackupStatus extends ResourceStatus {
 
   @JsonPropertyDescription("The revision that the last drill restored, and when that drill ran.")
   public Optional<Point> lastProof = Optional.empty();
+
+  @JsonPropertyDescription("The size of this lineage in the repository.")
+  public Optional<Long> storedBytes = Optional.empty();
+
+  @JsonPropertyDescription(
+      "The verdict's warnings, and this lineage's recent mass deletions and automatic repairs.")
+  public List<String> warnings = List.of();
+
+  @JsonPropertyDescription("The last request that the operator has taken up.")
+  public Optional<EtcdBackupSpec.Request> lastRequest = Optional.empty();
 
   /** A revision with a time. */
   public record Point(

@@ -35,6 +35,12 @@ public final class EtcdClusterStatus extends RenewedStatus {
   @JsonPropertyDescription("The result of the last inspection.")
   public Optional<LastInspection> lastInspection = Optional.empty();
 
+  @JsonPropertyDescription("The image of the operator's Jobs, which automatic repair uses too.")
+  public Optional<String> workerImage = Optional.empty();
+
+  @JsonPropertyDescription("The imagePullSecrets for that image.")
+  public List<String> workerPullSecrets = List.of();
+
   /** One member. */
   public record MemberEntry(
       @JsonPropertyDescription("The member's name; empty if it has never started.") String name,

@@ -28,7 +28,8 @@ import java.util.Optional;
             + " && (has(self.toRevision) ? has(oldSelf.toRevision) && self.toRevision == oldSelf.toRevision : !has(oldSelf.toRevision))"
             + " && (has(self.toTime) ? has(oldSelf.toTime) && self.toTime == oldSelf.toTime : !has(oldSelf.toTime))"
             + " && (has(self.volumes) ? has(oldSelf.volumes) && self.volumes == oldSelf.volumes : !has(oldSelf.volumes))"
-            + " && has(self.keys) == has(oldSelf.keys)",
+            + " && has(self.keys) == has(oldSelf.keys)"
+            + " && (oldSelf.planOnly || !self.planOnly)",
     message = EtcdRestoreSpec.UNCHANGEABLE)
 @ValidationRule(
     value = "has(self.backup) != has(self.repository)",
@@ -39,6 +40,9 @@ import java.util.Optional;
 @ValidationRule(
     value = "!(has(self.volumes) && has(self.keys))",
     message = "volumes and keys cannot both be set")
+@ValidationRule(
+    value = "!self.planOnly || (has(self.volumes) && has(self.volumes.replace))",
+    message = "planOnly needs volumes.replace; for keys, set keys.dryRun")
 public record EtcdRestoreSpec(
     @JsonPropertyDescription("The EtcdCluster to restore into.")
         @Required
@@ -59,7 +63,8 @@ public record EtcdRestoreSpec(
         Optional<Long> toRevision,
     @JsonPropertyDescription(
             "The state at this time: 2026-11-01T12:00:00Z, or '10 minutes ago', counted from"
-                + " the creation of this resource. The default time zone is UTC.")
+                + " the creation of this resource. The default time zone is UTC."
+                + " Like --at, it also takes 'before the last mass deletion' and 'before the last loss'.")
         Optional<String> toTime,
     @JsonPropertyDescription(
             "Write the volumes of the cluster's StatefulSet, including users and roles, and"
@@ -67,9 +72,13 @@ public record EtcdRestoreSpec(
                 + " must be deleted or empty.")
         Optional<IntoVolumes> volumes,
     @JsonPropertyDescription("Restore selected keys into the cluster while it is in use.")
-        Optional<IntoKeys> keys) {
+        Optional<IntoKeys> keys,
+    @JsonPropertyDescription(
+            "With volumes.replace: find the point and run all checks, but stop nothing, and wait with the reason Planned. Set it to false to restore that point.")
+        @Default("false")
+        boolean planOnly) {
   static final String UNCHANGEABLE =
-      "a restore cannot be changed, except keys.dryRun to false: delete it, and create another one";
+      "a restore cannot be changed, except keys.dryRun or planOnly to false: delete it, and create another one";
 
   /** The program whose data directory is written. */
   public enum DataFormat {

@@ -9,6 +9,9 @@ import java.util.Optional;
 /** How far a restore is. */
 @JsonClassDescription("The restore's progress. It is Ready once it is complete.")
 public final class EtcdRestoreStatus extends ResourceStatus {
+  /** The reason with which a restore waits until planOnly is unset. */
+  public static final String PLANNED = "Planned";
+
   @JsonPropertyDescription(
       "Pending until the point is found and the target can be written, then Restoring;"
           + " Starting while members start on restored volumes; Completed. Failed if the"
@@ -60,7 +63,7 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription("Lists up to " + KeyNames.MAX + " keys for each result.")
   public Optional<KeyNames> keyNames = Optional.empty();
 
-  @JsonPropertyDescription("Whether keys and keyNames only show what would be done.")
+  @JsonPropertyDescription("Whether point, keys and keyNames only show what would be done.")
   public Optional<Boolean> dryRun = Optional.empty();
 
   /** The steps of a restore, in their order. */
@@ -83,11 +86,9 @@ public final class EtcdRestoreStatus extends ResourceStatus {
       @JsonPropertyDescription("Its revision.") long revision,
       @JsonPropertyDescription("How many later revisions that lineage had.") long leftOutRevisions,
       @JsonPropertyDescription("How many revisions the new cluster skips.")
-          Optional<Long> bumpRevisions) {
-    public RestorePoint(String lineage, long revision, long leftOutRevisions) {
-      this(lineage, revision, leftOutRevisions, Optional.empty());
-    }
-  }
+          Optional<Long> bumpRevisions,
+      @JsonPropertyDescription("A time at which the cluster had that state.")
+          Optional<String> time) {}
 
   /** What members must answer to HashKV. */
   public record ExpectedHash(
@@ -119,7 +120,10 @@ public final class EtcdRestoreStatus extends ResourceStatus {
       @JsonPropertyDescription("Keys that were skipped because they had a lease.")
           long leftOutForLease,
       @JsonPropertyDescription("Keys that were skipped because they changed during the restore.")
-          long changedMeanwhile) {}
+          long changedMeanwhile,
+      @JsonPropertyDescription("All keys that were selected in the backup.") long selected,
+      @JsonPropertyDescription("Keys that are not in the backup, and were kept.") long keptExtra,
+      @JsonPropertyDescription("The new leases for restored keys.") long leases) {}
 
   /** Some of the keys that differed from the backup, by what was to be done with them. */
   public record KeyNames(

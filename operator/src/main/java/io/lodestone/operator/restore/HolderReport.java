@@ -42,8 +42,7 @@ record HolderReport(ChangedHolders holders, String summary) {
     Optional<HolderReport> found =
         reports.stream().flatMap(report -> report.holders.stream()).findFirst();
     if (found.isPresent()) {
-      resource.getStatus().changedLeaseHolders = Optional.of(found.get().holders());
-      resource.setCondition(CONDITION, found.get().assess());
+      found.get().showIn(resource);
     } else if (isOpenQuestion(resource) && reports.stream().allMatch(report -> report.complete)) {
       resource.setCondition(
           CONDITION,
@@ -53,6 +52,11 @@ record HolderReport(ChangedHolders holders, String summary) {
                   + " plan lists them"
                   + REMEDY));
     }
+  }
+
+  void showIn(RestoreResource resource) {
+    resource.getStatus().changedLeaseHolders = Optional.of(holders);
+    resource.setCondition(CONDITION, assess());
   }
 
   private static boolean isOpenQuestion(RestoreResource resource) {

@@ -317,7 +317,10 @@ final class RestoreAttempt {
         done.deleted(),
         done.kept(),
         done.leased(),
-        done.raced());
+        done.raced(),
+        done.selected(),
+        done.extra(),
+        done.leases());
   }
 
   /** Shows the first half of the work. */

@@ -6,6 +6,7 @@ import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
+import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageResolver;
@@ -14,6 +15,7 @@ import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.PointNotFoundException;
+import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.settings.Times;
 import java.io.IOException;
@@ -26,11 +28,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Finds the lineage and the revision that a restore means, by the rule of the repository. */
-record RestorePoints(
-    Optional<String> lineage, Optional<Long> revision, Optional<Instant> time, boolean bumps) {
+record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestoreSpec spec) {
   /** A point, and what a person should know about its choice. */
-  record Found(RestorePoint point, List<String> warnings) {
-
+  record Found(RestorePoint point, List<String> warnings, Optional<HolderReport> holders) {
     Found {
       warnings = List.copyOf(warnings);
     }
@@ -42,48 +42,65 @@ record RestorePoints(
     }
   }
 
-  /** Fails with a hint if the time is none, or is in the future. */
+  /** Fails with a hint if the time is none, or is in the future. A planned point stays the same. */
   static RestorePoints of(RestoreResource resource) {
     EtcdRestoreSpec spec = resource.getSpec();
-    Times times =
-        new Times(
-            Clock.fixed(
-                Instant.parse(resource.getMetadata().getCreationTimestamp()), ZoneOffset.UTC));
-    Optional<Instant> time = spec.toTime().map(times::parse);
+    Optional<RestorePoint> planned = resource.getStatus().point;
+    if (planned.isPresent()) {
+      return new RestorePoints(
+          planned.map(RestorePoint::lineage), RecoveryTarget.of(planned.get().revision()), spec);
+    }
+    Instant created = Instant.parse(resource.getMetadata().getCreationTimestamp());
+    Times times = new Times(Clock.fixed(created, ZoneOffset.UTC));
+    RecoveryTarget target =
+        spec.toTime()
+            .map(text -> RecoveryTarget.parse(text, times::parse))
+            .or(() -> spec.toRevision().map(RecoveryTarget::of))
+            .orElse(RecoveryTarget.NEWEST);
     // Compared with the creation, so that the restore does not begin by itself when the time comes.
-    time.ifPresent(
-        at ->
-            RecoveryTarget.requirePast(
-                at, Instant.parse(resource.getMetadata().getCreationTimestamp())));
-    return new RestorePoints(
-        spec.lineage()
-            .map(String::strip)
-            .or(
-                () ->
-                    spec.backup()
-                        .map(
-                            name ->
-                                LineageResolver.CLUSTER_PREFIX
-                                    + resource.namespace()
-                                    + "/"
-                                    + name)),
-        spec.toRevision(),
-        time,
-        spec.volumes().filter(EtcdRestoreSpec.IntoVolumes::bumpRevision).isPresent());
+    target.time().ifPresent(at -> RecoveryTarget.requirePast(at, created));
+    Optional<String> ofBackup =
+        spec.backup()
+            .map(name -> LineageResolver.CLUSTER_PREFIX + resource.namespace() + "/" + name);
+    return new RestorePoints(spec.lineage().map(String::strip).or(() -> ofBackup), target, spec);
   }
 
   /**
-   * @param wholeCluster whether a cluster is made of the point, which is then its successor
+   * Also records in the repository that a cluster is made of the point, unless this is only a plan.
    */
-  Found find(RepositorySettings settings, boolean wholeCluster) throws IOException {
+  Found find(RepositorySettings settings) throws IOException, InterruptedException {
     List<String> warnings = new ArrayList<>();
-    BackupPoint found = locate(source(settings), wholeCluster, warnings::add);
+    BackupRepository source = source(settings);
+    boolean records = spec.keys().isEmpty() && !spec.planOnly();
+    BackupPoint found = locate(source, records, warnings::add);
+    String time = ResourceStatus.time(source.timeOf(found, warnings::add));
     Optional<Long> bump =
-        bumps ? Optional.of(source(settings).reserveBump(found, warnings::add)) : Optional.empty();
+        records && spec.volumes().filter(EtcdRestoreSpec.IntoVolumes::bumpRevision).isPresent()
+            ? Optional.of(source.reserveBump(found, warnings::add))
+            : Optional.empty();
     return new Found(
         new RestorePoint(
-            found.lineage().toString(), found.revision(), found.leftOutRevisions(), bump),
-        warnings);
+            found.lineage().toString(),
+            found.revision(),
+            found.leftOutRevisions(),
+            bump,
+            Optional.of(time)),
+        warnings,
+        holders(source, found));
+  }
+
+  /** A plan has no Job that could compare the holders. */
+  private Optional<HolderReport> holders(BackupRepository source, BackupPoint point)
+      throws IOException, InterruptedException {
+    if (!spec.planOnly()
+        || point.leftOutRevisions() == 0
+        || spec.volumes().orElseThrow().dropLeasedKeys()) {
+      return Optional.empty();
+    }
+    return Restore.from(source.withLineage(point.lineage().toString()).withoutRecording())
+        .at(point.revision())
+        .holderChanges()
+        .map(HolderReport::of);
   }
 
   static BackupRepository source(RepositorySettings settings) {
@@ -95,10 +112,6 @@ record RestorePoints(
   private BackupPoint locate(BackupRepository any, boolean wholeCluster, Consumer<String> warnings)
       throws IOException {
     BackupRepository source = lineage.map(any::withLineage).orElse(any);
-    RecoveryTarget target =
-        time.map(RecoveryTarget::of)
-            .or(() -> revision.map(RecoveryTarget::of))
-            .orElse(RecoveryTarget.NEWEST);
     try {
       return wholeCluster
           ? source.locateForNewCluster(target, warnings)

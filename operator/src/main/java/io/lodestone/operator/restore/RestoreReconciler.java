@@ -66,7 +66,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
 
   private Duration pending(RestoreResource resource) throws IOException {
     EtcdRestoreStatus status = resource.getStatus();
-    if (status.point.isEmpty()) {
+    boolean justConfirmed = status.dryRun.orElse(false) && !resource.getSpec().planOnly();
+    if (status.point.isEmpty() || justConfirmed) {
       return plan(resource);
     }
     if (resource.getSpec().volumes().isPresent() && status.stopsMembers.isEmpty()) {
@@ -126,7 +127,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     if (volumes.spec().replace().orElseThrow() == ReplacePolicy.IF_LOST && pods.replicas() > 0) {
       ClientOptions options = operator.references(resource).connection(cluster);
       // An answer from before the user has corrected the StatefulSet may be very old.
-      List<Object> input = List.of(options, pods.set().getMetadata().getGeneration());
+      List<Object> input =
+          List.of(options, pods.set().getMetadata().getGeneration(), resource.getSpec());
       var reply = quorums.latest(resource, input, check -> SOON, () -> QuorumCheck.of(options));
       if (reply.value().isEmpty()) {
         resource.setReady(
@@ -150,6 +152,13 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       }
       check.requireConclusive(pods, pods.pods(operator.client()));
     }
+    if (resource.getSpec().planOnly()) {
+      resource.setReady(
+          Assessment.no(
+              EtcdRestoreStatus.PLANNED,
+              "nothing was changed; set planOnly to false to restore " + describe(resource)));
+      return STEADY;
+    }
     status.stopsMembers = Optional.of(true);
     status.oldData = Optional.of(volumes.oldData().toString());
     resource.setReady(Assessment.no("Stopping", "stopping the members for " + describe(resource)));
@@ -165,10 +174,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
         access.toRepository(operator.references(resource).secrets().root());
     var reply =
         points.latest(
-            resource,
-            access,
-            point -> ENDED,
-            () -> wanted.find(repository, resource.getSpec().keys().isEmpty()));
+            resource, List.of(access, wanted), point -> ENDED, () -> wanted.find(repository));
     resource.setReady(
         reply
             .failure()
@@ -176,8 +182,13 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     if (reply.value().isEmpty()) {
       return STEADY.dividedBy(2);
     }
-    resource.getStatus().point = reply.value().map(RestorePoints.Found::point);
-    resource.setCondition("PointIsPlain", reply.value().get().certainty());
+    RestorePoints.Found found = reply.value().get();
+    if (resource.getStatus().point.isEmpty() || !found.warnings().isEmpty()) {
+      resource.setCondition("PointIsPlain", found.certainty());
+    }
+    resource.getStatus().point = Optional.of(found.point());
+    resource.getStatus().dryRun = Optional.of(true).filter(any -> resource.getSpec().planOnly());
+    found.holders().ifPresent(holders -> holders.showIn(resource));
     return AT_ONCE;
   }
 

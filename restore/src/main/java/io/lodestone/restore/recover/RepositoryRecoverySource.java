@@ -31,6 +31,7 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.ChangeTimes;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
@@ -38,9 +39,6 @@ import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
-import io.lodestone.revisions.StreamItem.BaseStart;
-import io.lodestone.revisions.StreamItem.Complete;
-import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -220,7 +218,9 @@ final class RepositoryRecoverySource extends RecoverySource {
     Instant stateAt =
         target.time().isPresent() || lost == 0
             ? Comparators.min(target.time().orElse(end), end)
-            : nextChange(chosen.lineage(), revision).orElse(end);
+            : new ChangeTimes(repository(), listener::warning)
+                .nextChange(chosen.lineage(), revision)
+                .orElse(end);
     long highest = Math.max(revision, chosen.usedRevisions().highest());
     return new Offer(
         new RecoveryPlan.Point(
@@ -259,31 +259,6 @@ final class RepositoryRecoverySource extends RecoverySource {
                     tail.revision() - point.revision(),
                     tail.at()))
         .orElse(point);
-  }
-
-  /** When the revision after this one was captured; empty if that part of the log is damaged. */
-  private Optional<Instant> nextChange(Lineage of, long revision)
-      throws IOException, InterruptedException {
-    try (RevisionStream changes = repository().source(of).openAfter(revision)) {
-      for (StreamItem item = changes.next(); !(item instanceof End); item = changes.next()) {
-        if (item instanceof Complete mark && mark.revision() > revision) {
-          return Optional.of(mark.at());
-        } else if (item instanceof BaseStart) {
-          return timeOfBase(of, revision);
-        }
-      }
-    } catch (CorruptDataException | TruncatedDataException | MissingObjectException e) {
-      listener.warning("the log after revision " + revision + " is damaged: " + e.getMessage());
-    }
-    return timeOfBase(of, revision);
-  }
-
-  /** A revision that no log continues has the time of the first base that has it. */
-  private Optional<Instant> timeOfBase(Lineage of, long revision) throws IOException {
-    return repository().restorable(of).stream()
-        .filter(range -> range.lastRevision() >= revision)
-        .map(range -> range.lastRevision() == revision ? range.to() : range.from())
-        .findFirst();
   }
 
   /** Machines may reach one repository by different addresses. */

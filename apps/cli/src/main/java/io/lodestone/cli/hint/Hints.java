@@ -10,6 +10,7 @@ import io.lodestone.inspect.InspectionRemedy;
 import io.lodestone.inspect.space.ReclaimRemedy;
 import io.lodestone.kubernetes.remedy.ObjectRemedy;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.operator.client.StatefulSetRemedy;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.remedy.IntactRevisionRemedy;
 import io.lodestone.repository.remedy.LineageRemedy;
@@ -50,6 +51,7 @@ public final class Hints {
           new Table<>(ObjectRemedy.class, ObjectRemedies::text),
           new Table<>(RecoveryRemedy.class, RecoveryRemedies::text),
           new Table<>(RemainingHostsRemedy.class, RecoveryRemedies::text),
+          new Table<>(StatefulSetRemedy.class, StatefulSetRemedies::text),
           new Table<>(StreamRemedy.class, RestoreRemedies::text),
           new Table<>(MemberRemedy.class, RestoreRemedies::text),
           new Table<>(DatabaseAloneRemedy.class, RestoreRemedies::text),

@@ -11,7 +11,8 @@ final class RecoveryRemedies {
 
   static String text(RecoveryRemedy remedy) {
     return switch (remedy) {
-      case RESTORE_BY_HAND -> "lodestone restore";
+      case RESTORE_BY_HAND ->
+          "lodestone restore; for etcd in Kubernetes, pass --statefulset NAMESPACE/NAME";
       case NAME_INSTALLATION -> "--installation";
       case NAME_MEMBERS -> "--initial-cluster";
       case REPLACE_RUNNING -> "--replace-running";
@@ -27,7 +28,8 @@ final class RecoveryRemedies {
       case MAP_HOSTS -> "--map OLD=NEW";
       case COPY_PROGRAM -> "--copy-program";
       case REPLACE_FILES -> "--replace-files";
-      case RECOVER_BY_HAND -> "lodestone recover; in Kubernetes, an EtcdRestore";
+      case RECOVER_BY_HAND ->
+          "lodestone recover; in Kubernetes, with --statefulset, or an EtcdRestore";
       case CANCEL_REJOIN -> "lodestone recover --undo";
       case UNDO -> "--undo reverts the recovery";
       case NAME_HOSTS -> "--hosts";

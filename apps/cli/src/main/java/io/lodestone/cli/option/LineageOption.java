@@ -20,6 +20,10 @@ public final class LineageOption {
               + " the point, or the cluster's newest")
   private Optional<String> named = Optional.empty();
 
+  public Optional<String> named() {
+    return named;
+  }
+
   /** Decides which lineage and point are meant. */
   public LineageResolver in(Repository repository) {
     return repository.resolver(Clock.systemUTC()).naming(named);

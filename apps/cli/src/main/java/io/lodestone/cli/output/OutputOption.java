@@ -1,10 +1,12 @@
 package io.lodestone.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.kubernetes.print.KubectlYaml;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,6 +106,18 @@ public final class OutputOption {
     hasYamlDocument = true;
     Stream.of(comments).forEach(comment -> println("# " + comment));
     out().print(KubectlYaml.of(document));
+  }
+
+  /** Prints objects for {@code kubectl apply}: as a List if JSON is selected, and else as YAML. */
+  public void printManifests(List<ObjectNode> manifests) {
+    if (isJson()) {
+      ObjectNode list =
+          JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", "List");
+      list.putArray("items").addAll(manifests);
+      print(list);
+    } else {
+      manifests.forEach(this::printYaml);
+    }
   }
 
   public void println(String line) {

@@ -132,6 +132,14 @@ final class MachineOptions {
     return commands;
   }
 
+  Optional<Duration> quorumTimeout() {
+    return quorumTimeout;
+  }
+
+  boolean startsAgent() {
+    return !noAgent;
+  }
+
   Optional<String> installation() {
     return installation;
   }

@@ -8,12 +8,15 @@ import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.option.RepositoryAsOfOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
+import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.restore.LeaseHolderReport;
+import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -119,7 +122,10 @@ public final class RecoverCommand implements Callable<Integer> {
       description = "do not ask for confirmation")
   private boolean yes;
 
-  @Option(names = "--dry-run", description = "show the plan without changing anything")
+  @Option(
+      names = "--dry-run",
+      description =
+          "show the plan without changing anything; with --statefulset, print the resources")
   private boolean dryRun;
 
   @Option(
@@ -164,6 +170,11 @@ public final class RecoverCommand implements Callable<Integer> {
           "also replace the certificates and settings that differ from the kept ones; copies are saved")
   private boolean replaceFiles;
 
+  @Option(
+      names = "--reset-root-password",
+      description = "with --statefulset, give root the release's password in place of the backup's")
+  private boolean resetRootPassword;
+
   @Option(names = "--serve", hidden = true, description = "run the steps sent by --hosts")
   private boolean serve;
 
@@ -172,6 +183,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
+  @Mixin private final StatefulSetOption statefulSet = new StatefulSetOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
@@ -181,6 +193,10 @@ public final class RecoverCommand implements Callable<Integer> {
     if (serve) {
       Recovery.serve(Machine.local(), DataDirectorySink::new, in, command.commandLine().getOut());
       return ExitCodes.DONE;
+    }
+    statefulSet.requireFor("--reset-root-password");
+    if (statefulSet.isGiven()) {
+      return recoverStatefulSet();
     }
     requireCompatibleOptions();
     PrintWriter err = command.commandLine().getErr();
@@ -209,6 +225,33 @@ public final class RecoverCommand implements Callable<Integer> {
       }
       return undo ? undo(recovery, display, questions) : recover(recovery, display, questions);
     }
+  }
+
+  private int recoverStatefulSet() throws IOException, InterruptedException {
+    statefulSet.allowOnly(
+        "--repository",
+        "--keyset",
+        "--at",
+        "--lineage",
+        "--yes",
+        "--dry-run",
+        "--replace-running",
+        "--drop-leased-keys",
+        "--reset-root-password",
+        "--no-agent",
+        "--quorum-timeout");
+    StatefulSetRecovery recovery =
+        new StatefulSetRecovery(
+            statefulSet,
+            new StatefulSetRestore.Source(
+                statefulSet.repository(repository, keyset.address()),
+                lineage,
+                PointInTime.target(at)),
+            new StatefulSetRestore.Volumes(replaceRunning, dropLeasedKeys, resetRootPassword),
+            machines,
+            output);
+    return statefulSet.run(
+        client -> dryRun ? recovery.printManifests(client) : recovery.run(client, yes));
   }
 
   private int rehearse(PrintWriter err) throws IOException, InterruptedException {

@@ -4,15 +4,16 @@ import com.google.protobuf.ByteString;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
+import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.PartialRestore;
 import io.lodestone.restore.PartialRestoreResult;
 import io.lodestone.restore.keys.KeyDifference;
-import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.keys.KeySelection.Rename;
@@ -100,7 +101,10 @@ public final class RestoreKeysCommand implements Callable<Integer> {
       description = "also restore keys that had a lease, on new leases with the granted TTL")
   private boolean withLeases;
 
-  @Option(names = "--dry-run", description = "show the differences without changing anything")
+  @Option(
+      names = "--dry-run",
+      description =
+          "show the differences without changing anything; with --statefulset, print the resources")
   private boolean dryRun;
 
   @Option(
@@ -118,17 +122,21 @@ public final class RestoreKeysCommand implements Callable<Integer> {
   private Optional<Path> spoolDirectory = Optional.empty();
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final StatefulSetOption statefulSet = new StatefulSetOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Optional<String> misuse = source.misuse();
+    Optional<String> misuse = statefulSet.isGiven() ? source.point().misuse() : source.misuse();
     if (misuse.isEmpty() && keys.isEmpty() && prefixes.isEmpty()) {
       misuse =
           Optional.of("no keys are selected: specify keys or --prefix; '--prefix=' means all keys");
     }
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
+    }
+    if (statefulSet.isGiven()) {
+      return restoreIntoStatefulSet();
     }
     List<KeyDifference> shown = new ArrayList<>();
     PartialRestoreResult result;
@@ -138,6 +146,36 @@ public final class RestoreKeysCommand implements Callable<Integer> {
     }
     output.print(report(result, shown));
     return ExitCodes.DONE;
+  }
+
+  private int restoreIntoStatefulSet() throws IOException, InterruptedException {
+    statefulSet.allowOnly(
+        "--repository",
+        "--keyset",
+        "--lineage",
+        "--at",
+        "--to-revision",
+        "--to-time",
+        "--latest",
+        "--prefix",
+        "--rename",
+        "--overwrite",
+        "--delete-extra",
+        "--with-leases",
+        "--dry-run",
+        "--show");
+    StatefulSetKeys restore =
+        new StatefulSetKeys(
+            statefulSet,
+            new StatefulSetRestore.Source(
+                statefulSet.repository(source.repository(), keyset.address()),
+                lineage.named(),
+                source.point().target()),
+            new KeySelection(keys, prefixes, renames),
+            rules(),
+            show,
+            output);
+    return statefulSet.run(dryRun ? restore::printManifests : restore::run);
   }
 
   private PartialRestore restore(Display display) throws IOException {
@@ -200,27 +238,12 @@ public final class RestoreKeysCommand implements Callable<Integer> {
   }
 
   private Report report(PartialRestoreResult result, List<KeyDifference> differences) {
-    KeyRestoreReport done = result.keys();
-    Report report =
-        new Report()
-            .fact("dryRun", dryRun)
-            .fact("revision", result.revision())
-            .fact("stateOf", result.stateOf())
-            .fact("selected", done.selected())
-            .count("same", done.same())
-            .fact("created", done.created())
-            .count("overwritten", done.overwritten())
-            .count("deleted", done.deleted())
-            .count("keptNewer", done.kept())
-            .count("keptExtra", done.extra())
-            .count("leftOutForLease", done.leased())
-            .count("changedMeanwhile", done.raced())
-            .count("leases", done.leases())
-            .list("differences");
+    KeysReport counts = new KeysReport(result.keys(), rules(), dryRun);
+    Report report = counts.summary(result.revision(), result.stateOf());
     for (KeyDifference difference : differences) {
       if (output.isTable()) {
         report.row(
-            "differences", "key", difference.key(), "result", result(difference.kind(), done));
+            "differences", "key", difference.key(), "result", counts.result(difference.kind()));
         continue;
       }
       report.row(
@@ -235,21 +258,5 @@ public final class RestoreKeysCommand implements Callable<Integer> {
           difference.liveRevision());
     }
     return report;
-  }
-
-  private String result(KeyDifference.Kind kind, KeyRestoreReport done) {
-    boolean allowed = rules().allow(kind);
-    String result =
-        switch (kind) {
-          case MISSING -> "created";
-          case CHANGED -> allowed ? "overwritten" : "kept: it has another value (see --overwrite)";
-          case EXTRA -> allowed ? "deleted" : "kept: it is not in the backup";
-          case LEASED -> "skipped: it had a lease (see --with-leases)";
-        };
-    if (dryRun) {
-      return "would be " + result;
-    }
-    // The restore counts the writes that lost a race, but does not name their keys.
-    return allowed && done.raced() > 0 ? result + ", unless it changed meanwhile" : result;
   }
 }

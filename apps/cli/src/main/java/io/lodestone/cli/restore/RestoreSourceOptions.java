@@ -141,6 +141,14 @@ public final class RestoreSourceOptions {
     return snapshotFile.isPresent() || memberDirectory.isPresent();
   }
 
+  Optional<String> repository() {
+    return repository;
+  }
+
+  RestorePointOptions point() {
+    return point;
+  }
+
   boolean isRepository() {
     return repository.isPresent();
   }

@@ -19,6 +19,7 @@ import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.RemoteProgramOptions;
 import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
@@ -26,6 +27,7 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.operator.client.StatefulSetSetup;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
@@ -148,7 +150,7 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--auto-repair",
       description =
-          "run 'recover --if-needed' before each start of etcd's systemd unit; also works with existing settings")
+          "run 'recover --if-needed' before each start of etcd's systemd unit or pod; also works with existing settings")
   private boolean autoRepair;
 
   @Option(
@@ -174,14 +176,24 @@ public final class InitCommand implements Callable<Integer> {
   @Option(names = "--serve", hidden = true, description = "receive the settings sent by --hosts")
   private boolean serve;
 
+  @Option(
+      names = "--dry-run",
+      description = "with --statefulset, print the resources without changing anything")
+  private boolean dryRun;
+
   private Optional<ProgressDisplay> bar = Optional.empty();
 
   @Mixin private final RemoteProgramOptions remote = new RemoteProgramOptions();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final StatefulSetOption statefulSet = new StatefulSetOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    statefulSet.requireFor("--dry-run");
+    if (statefulSet.isGiven()) {
+      return initStatefulSet();
+    }
     SettingsLocation location = Program.of(command).settingsLocation();
     Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
     if (serve) {
@@ -260,6 +272,28 @@ public final class InitCommand implements Callable<Integer> {
                 : "")
             + installation.map(unit -> " --installation=" + ShellWords.quote(unit)).orElse("");
     return remote.prepare(command, hosts, arguments);
+  }
+
+  private int initStatefulSet() throws IOException, InterruptedException {
+    statefulSet.allowOnly(
+        "--keep",
+        "--keyset",
+        "--no-encryption",
+        "--webhook",
+        "--slack",
+        "--ping",
+        "--auto-repair",
+        "--yes",
+        "--dry-run");
+    StatefulSetSetup.Options options =
+        new StatefulSetSetup.Options(
+            statefulSet.repository(repository, keyset),
+            !plain,
+            keep.map(rules -> UsageErrors.in("--keep", () -> RetentionPolicy.parse(rules))),
+            StatefulSetInit.receivers(Map.of("webhook", webhook, "slack", slack, "ping", ping)),
+            autoRepair);
+    StatefulSetInit init = new StatefulSetInit(statefulSet, options, output);
+    return statefulSet.run(client -> dryRun ? init.printManifests(client) : init.run(client, yes));
   }
 
   private void showRows(long rows) {
@@ -353,7 +387,7 @@ public final class InitCommand implements Callable<Integer> {
           String.valueOf(e.getMessage()),
           other
               + "specify the cluster with --endpoints and its TLS options, or select a member on"
-              + " this machine with --installation");
+              + " this machine with --installation. For etcd in Kubernetes, pass --statefulset NAMESPACE/NAME");
     }
   }
 

@@ -7,6 +7,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.setup.AgentVariables;
+import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.settings.Booleans;
@@ -139,7 +140,8 @@ public final class SettingsDefaults {
   }
 
   private List<String> defaults(CommandSpec command, Map<String, String> given, PrintWriter err) {
-    if (Stream.of("--help", "--help-all", "--version", "--serve").anyMatch(given::containsKey)) {
+    if (Stream.of("--help", "--help-all", "--version", "--serve", StatefulSetOption.NAME)
+        .anyMatch(given::containsKey)) {
       return List.of();
     }
     try {

@@ -10,9 +10,12 @@ import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.backup.status.BrokenRepairs;
 import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
+import io.lodestone.operator.client.StatefulSetClient;
+import io.lodestone.operator.client.StatefulSetStatus;
 import io.lodestone.repository.ForeignBackupException;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.restore.machine.Machine;
@@ -20,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,10 +71,15 @@ public final class StatusCommand implements Callable<Integer> {
       description = "show only the clusters that have a problem")
   private boolean quiet;
 
+  @Mixin private final StatefulSetOption statefulSet = new StatefulSetOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
+    if (statefulSet.isGiven()) {
+      statefulSet.allowOnly("--quiet");
+      return statefulSet.run(this::showStatefulSet);
+    }
     SettingsLocation location = Program.of(command).settingsLocation();
     Path file = config.orElseGet(location::require);
     Map<String, String> environment =
@@ -92,6 +101,22 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     display.addMachine(quiet ? List.of() : BrokenRepairs.on(Machine.local()));
+    display.print(output);
+    return display.hasProblem() ? ExitCodes.DAMAGE : ExitCodes.DONE;
+  }
+
+  private int showStatefulSet(StatefulSetClient client) {
+    Instant now = Instant.now();
+    StatusDisplay display = new StatusDisplay(quiet);
+    List<StatefulSetStatus> backups = StatefulSetStatus.read(client, now);
+    backups.forEach(backup -> display.add(backup, now));
+    if (backups.isEmpty()) {
+      display.addFailure(
+          client.name().toString(),
+          "has no backup",
+          "no EtcdBackup at " + client.server() + " refers to it",
+          "'lodestone init' sets one up. If the namespace was lost, run 'lodestone recover' with --repository first");
+    }
     display.print(output);
     return display.hasProblem() ? ExitCodes.DAMAGE : ExitCodes.DONE;
   }

@@ -12,6 +12,7 @@ import io.lodestone.backup.status.RequestEstimate;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
+import io.lodestone.operator.client.StatefulSetStatus;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.RehearsalRecord;
 import java.time.Instant;
@@ -78,6 +79,21 @@ final class StatusDisplay {
         .map(BackupStatus.Remark::text)
         .forEach(fields.putArray("missing")::add);
     lines.add("  " + ReadinessDisplay.line(recovery));
+  }
+
+  /** Adds a backup that an operator runs. */
+  void add(StatefulSetStatus status, Instant now) {
+    hasProblem |= !status.problems().isEmpty();
+    if (onlyProblems && status.problems().isEmpty()) {
+      return;
+    }
+    ReportedBackupDisplay reported = new ReportedBackupDisplay(status.reported(), now);
+    lines.add(status.name() + ": " + reported.sentence());
+    ObjectNode json =
+        clusters.addObject().put("name", status.name()).put("ok", status.problems().isEmpty());
+    reported.addTo(json);
+    addRemarks(json, "problem", status.problems());
+    addRemarks(json, "warning", status.warnings());
   }
 
   /** A failed one is among the warnings. */

@@ -29,6 +29,16 @@ public final class Keysets {
    * @param environment gives a variable's value, null if it is not set
    */
   public static Keyset open(String address, UnaryOperator<String> environment) throws IOException {
+    String scheme = scheme(address);
+    String reference = reference(address);
+    if (scheme.equals("file") && Files.isRegularFile(file(reference))) {
+      Path file = file(reference);
+      return Keyset.following(file, () -> text(file), address, environment);
+    }
+    return Keyset.parse(read(address, environment), address, environment);
+  }
+
+  private static String scheme(String address) {
     if (address.contains("{")) {
       throw new InvalidConfigException(
           "a keyset was given instead of its address",
@@ -40,16 +50,20 @@ public final class Keysets {
           "specify the file with the keyset that this key wrapped");
     }
     int colon = address.indexOf(':');
-    String scheme = colon > 0 ? address.substring(0, colon) : "file";
-    String reference = address.substring(colon + 1);
-    if (scheme.equals("file") && Files.isRegularFile(file(reference))) {
-      Path file = file(reference);
-      return Keyset.following(file, () -> text(file), address, environment);
-    }
+    return colon > 0 ? address.substring(0, colon) : "file";
+  }
+
+  private static String reference(String address) {
+    return address.substring(address.indexOf(':') + 1);
+  }
+
+  /** Returns the text at {@code address}, without parsing or unwrapping it. */
+  public static String read(String address, UnaryOperator<String> environment) throws IOException {
+    String scheme = scheme(address);
     List<String> known = new ArrayList<>();
     for (KeysetProvider provider : providers(environment)) {
       if (provider.scheme().equals(scheme)) {
-        return Keyset.parse(provider.read(reference), address, environment);
+        return provider.read(reference(address));
       }
       known.add(provider.scheme());
     }

@@ -3,6 +3,7 @@ package io.lodestone.operator.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Splitter;
 import com.google.common.base.Suppliers;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -60,7 +61,7 @@ final class KubernetesNode implements AutoCloseable {
 
   /**
    * Starts all that, unless it was tried before. {@code -Dlodestone.image=FILE} saves making the
-   * image.
+   * image, and {@code -Dlodestone.moreImages=A.tar,B.tar} loads others too.
    */
   synchronized void start() {
     if (process.isPresent()) {
@@ -72,6 +73,10 @@ final class KubernetesNode implements AutoCloseable {
         Optional.ofNullable(System.getProperty("lodestone.image"))
             .map(made -> List.of("ln", "-s", made, image))
             .orElse(List.of(PROJECT.resolve("scripts/image").toString(), image, IMAGE)));
+    Splitter.on(',')
+        .omitEmptyStrings()
+        .split(System.getProperty("lodestone.moreImages", ""))
+        .forEach(more -> run(List.of("ln", "-s", more, folder.toString())));
     Path log = folder.resolve("node.log");
     try {
       process =
@@ -255,7 +260,7 @@ final class KubernetesNode implements AutoCloseable {
     return PROJECT.resolve("operator/e2e/src/test/resources").resolve(name);
   }
 
-  private Path kubeconfig() {
+  Path kubeconfig() {
     return folder.resolve("kubernetes/super-admin.conf");
   }
 

@@ -1,4 +1,4 @@
-package io.lodestone.cli.recover;
+package io.lodestone.cli.output;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
@@ -7,6 +7,7 @@ import io.lodestone.settings.Numbers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,9 +17,9 @@ import java.util.Optional;
  *
  * @param canAsk whether somebody is there
  */
-record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
+public record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
   /** Empty if there is nothing to choose. */
-  Optional<RecoveryMoment> choose(List<RecoveryMoment> moments) throws IOException {
+  public Optional<RecoveryMoment> choose(List<RecoveryMoment> moments) throws IOException {
     if (moments.size() < 2) {
       return Optional.empty();
     }
@@ -28,7 +29,7 @@ record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
           Locale.ROOT,
           "%3d  %s  revision %d  %s%n",
           i + 1,
-          RecoveryDisplay.time(moment.at()),
+          moment.at().truncatedTo(ChronoUnit.SECONDS),
           moment.revision(),
           KeyText.visible(moment.description()));
     }
@@ -43,7 +44,7 @@ record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
   }
 
   /** Returns only if the person agrees. */
-  void confirm() throws IOException {
+  public void confirm() throws IOException {
     if (!canAsk || !ask("Go on? [y/N] ").matches("(?i)y(es)?")) {
       throw notConfirmed();
     }

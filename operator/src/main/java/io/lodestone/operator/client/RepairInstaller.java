@@ -1,0 +1,130 @@
+package io.lodestone.operator.client;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.operator.access.EtcdContainer;
+import io.lodestone.operator.access.PodProblems;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.EtcdClusterSpec;
+import io.lodestone.operator.crd.RepositorySpec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Adds the {@link RepairContainer} to a StatefulSet, and waits until all pods have restarted with
+ * it.
+ */
+record RepairInstaller(StatefulSetClient client) {
+  /** Fields with a manager of their own survive a {@code helm upgrade}. */
+  private static final String MANAGER = "lodestone-repair";
+
+  private static final String UNKNOWN_IMAGE = "LODESTONE_IMAGE";
+  private static final Duration TIMEOUT_PER_POD = Duration.ofMinutes(5);
+
+  /** Returns a StatefulSet with only the fields to add. */
+  ObjectNode patch(RepositorySpec repository) {
+    StatefulSet set = client.statefulSet();
+    Optional<ClusterResource> cluster = client.find(ClusterResource.class, client.clusterName());
+    Optional<String> image = cluster.flatMap(one -> one.getStatus().workerImage);
+    if (image.isEmpty()) {
+      client.say("replace " + UNKNOWN_IMAGE + " with the operator's image");
+    }
+    EtcdContainer etcd = EtcdContainer.of(client.api(), set);
+    etcd.requireReadable();
+    etcd.unknownScript()
+        .ifPresent(
+            script ->
+                client.say(
+                    "warning: etcd is started by " + script + ", which the repair does not know"));
+    Optional<String> certificate =
+        cluster
+            .flatMap(one -> one.getSpec().tls())
+            .map(EtcdClusterSpec.Tls::secret)
+            .or(etcd::rootCertificateSecret)
+            .filter(secret -> has(secret, "tls.crt"));
+    Optional<String> login =
+        cluster
+            .flatMap(one -> one.getSpec().loginSecret())
+            .filter(secret -> has(secret, "username"));
+    boolean privateAuthority =
+        repository.credentialsSecret().filter(secret -> has(secret, "ca.crt")).isPresent();
+    PodSpec pod =
+        new RepairContainer(set, etcd, repository, privateAuthority, certificate, login)
+            .podSpec(image.orElse(UNKNOWN_IMAGE));
+    cluster.ifPresent(
+        one ->
+            pod.setImagePullSecrets(
+                one.getStatus().workerPullSecrets.stream()
+                    .map(LocalObjectReference::new)
+                    .toList()));
+    ObjectNode manifest =
+        Manifests.of(StatefulSet.class, client.name().namespace(), client.name().name());
+    Manifests.spec(manifest).putObject("template").set("spec", Manifests.tree(pod));
+    return manifest;
+  }
+
+  private boolean has(String secret, String key) {
+    return client
+        .find(Secret.class, secret)
+        .filter(found -> found.getData().containsKey(key))
+        .isPresent();
+  }
+
+  void install(ObjectNode patch) throws InterruptedException {
+    if (!isReady(client.statefulSet())) {
+      throw new LodestoneException(
+          "automatic repair was not added, since some pods are not ready, and a restart could cost the quorum",
+          "the backup runs. Run this again once all pods are ready");
+    }
+    StatefulSet set =
+        client
+            .api()
+            .resource(
+                client.api().getKubernetesSerialization().convertValue(patch, StatefulSet.class))
+            .fieldManager(MANAGER)
+            .forceConflicts()
+            .serverSideApply();
+    if (!"Parallel".equals(set.getSpec().getPodManagementPolicy())) {
+      client.say(
+          "warning: without podManagementPolicy: Parallel, a damaged pod keeps the later ones from starting after a full stop");
+    }
+    if ("OnDelete".equals(set.getSpec().getUpdateStrategy().getType())) {
+      client.say("added automatic repair; each pod gets it when you delete that pod");
+    } else {
+      client.say("added automatic repair; waiting for the pods to restart");
+      awaitRollout(TIMEOUT_PER_POD.multipliedBy(set.getSpec().getReplicas()));
+    }
+  }
+
+  private void awaitRollout(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!isRolledOut(client.statefulSet())) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new LodestoneException(
+            "the pods have not all restarted with automatic repair"
+                + PodProblems.first(client.pods()).map(problem -> ": " + problem).orElse(""),
+            "'kubectl logs POD -c repair' says why. To take it back, run 'kubectl rollout undo statefulset/"
+                + client.name().name()
+                + " -n "
+                + client.name().namespace()
+                + "', and delete that pod");
+      }
+      TimeUnit.SECONDS.sleep(1);
+    }
+  }
+
+  private static boolean isReady(StatefulSet set) {
+    return set.getSpec().getReplicas().equals(set.getStatus().getReadyReplicas());
+  }
+
+  private static boolean isRolledOut(StatefulSet set) {
+    return isReady(set)
+        && set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration())
+        && set.getSpec().getReplicas().equals(set.getStatus().getUpdatedReplicas());
+  }
+}
