@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.EtcdDatabase;
+import io.lodestone.operator.access.ManagerMarks;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
@@ -27,6 +28,9 @@ import io.lodestone.operator.crd.LodestoneResource;
 import io.lodestone.operator.crd.ResourceJson;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.operator.restore.LocalWorker;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.users.RecordedUsers;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -86,17 +90,25 @@ final class RestoredVolumesTest {
     Files.writeString(secret.resolve("AWS_SECRET_ACCESS_KEY"), objects.secretKey());
     cluster.kubectl("create secret generic backups --from-file=" + secret);
     declare("EtcdCluster", "source", "endpoints: ['" + source.endpoints().get(0) + "']");
-    declare(
-        "EtcdBackup",
-        "source",
-        "cluster: source, repository: {credentialsSecret: backups, address: 's3://"
-            + objects.bucket()
-            + "/source?region=us-east-1&endpoint="
-            + objects.endpoint()
-            + "'}");
+    declareBackup("source", "source");
     point = electLeader();
     awaitDurable(point);
     awaitDurable(electLeader());
+  }
+
+  private static void declareBackup(String name, String of) throws Exception {
+    declare(
+        "EtcdBackup",
+        name,
+        "cluster: "
+            + of
+            + ", repository: {credentialsSecret: backups, address: 's3://"
+            + objects.bucket()
+            + "/"
+            + name
+            + "?region=us-east-1&endpoint="
+            + objects.endpoint()
+            + "'}");
   }
 
   private static long electLeader() throws Exception {
@@ -118,7 +130,8 @@ final class RestoredVolumesTest {
   @AfterEach
   void deleteWhatWaits() throws Exception {
     workers.forEach(LocalWorker::close);
-    cluster.kubectl("delete ers,ec --field-selector=metadata.name!=source --wait=false");
+    cluster.kubectl(
+        "delete ers,etcdbackups,ec --field-selector=metadata.name!=source --wait=false");
   }
 
   @AfterAll
@@ -292,6 +305,118 @@ final class RestoredVolumesTest {
     assertThat(get(RestoreResource.class, "unleased").condition("LeaseHoldersUnchanged")).isEmpty();
   }
 
+  @Test
+  void refusesDisasterRecoveryThenRestoresWithSettingsOfPods() throws Exception {
+    declareMembers("chart");
+    cluster.kubectl("create configmap chart --from-literal=ETCD_DISASTER_RECOVERY=yes");
+    cluster.kubectl("set env statefulset/chart --from=configmap/chart");
+    cluster.kubectl(
+        "set env statefulset/chart ETCD_ON_K8S=yes ETCD_INITIAL_ADVERTISE_PEER_URLS=https://$(POD).chart.test:2380");
+    Path removalLog = Files.createFile(dataDir("chart", 1).resolveSibling("member_removal.log"));
+    scale("chart", 0); // so that the backup has no member to connect to
+    declareBackup("chart", "chart");
+    cluster.kubectl("set env statefulset/chart ETCD_INITIAL_CLUSTER=chart-0=a,chart-1=b");
+    awaitReason(BackupResource.class, "chart", "DisasterRecoveryEnabled");
+    cluster.kubectl("delete etcdbackup/chart");
+    scale("chart", 2);
+
+    declareRestore("chart", "replace: always");
+
+    assertThat(awaitReason("chart", "DisasterRecoveryEnabled"))
+        .contains("--set disasterRecovery.enabled=false");
+    assertThat(replicas("chart")).isEqualTo(2);
+
+    cluster.kubectl("set env statefulset/chart ETCD_DISASTER_RECOVERY=no");
+    runWorkers("chart");
+
+    assertVolumesHaveTheExpectedHash("chart", point);
+    assertThat(status("chart").oldData.orElseThrow()).startsWith("../");
+    assertThat(removalLog).doesNotExist();
+    assertThat(restored("chart", 1).recordedMembers().members())
+        .filteredOn(member -> member.peerUrls().equals(List.of("https://chart-1.chart.test:2380")))
+        .singleElement()
+        .satisfies(
+            own -> assertThat(dataDir("chart", 1).resolve("member_id")).hasContent(own.id()));
+    eventually()
+        .until(
+            () -> ManagerMarks.ofReplicas(get(StatefulSet.class, "chart").getMetadata()).isEmpty());
+  }
+
+  @Test
+  void refusesFieldsThatContradictPods() throws Exception {
+    declareMembers("stated");
+    cluster.kubectl("set env statefulset/stated ETCD_INITIAL_CLUSTER_TOKEN=own");
+    cluster.kubectl(
+        "patch statefulset/stated -p {\"spec\":{\"template\":{\"spec\":{\"securityContext\":{\"runAsUser\":7}}}}}");
+
+    for (String field :
+        List.of("dataDir: /data/other", "initialClusterToken: other", "runAsUser: 8")) {
+      declareRestore("stated", "replace: always, " + field);
+
+      assertThat(awaitReason("stated", "SpecContradictsPods"))
+          .contains(field.substring(0, field.indexOf(':')));
+      assertThat(replicas("stated")).isEqualTo(2);
+      cluster.kubectl("delete etcdrestore/stated");
+    }
+  }
+
+  @Test
+  void checksLoginBeforeStopAndResetsRootPasswordOnRequest() throws Exception {
+    backUpClusterWithLogin();
+    declareMembers("again");
+    String restore = "cluster: again, backup: locked, volumes: {members: 2, replace: always";
+    declare("EtcdRestore", "again", restore + "}");
+    awaitReason("again", "LoginNeeded");
+
+    Path secret = Files.createDirectories(folder.resolve("secrets/again"));
+    Files.writeString(secret.resolve("etcd-root-password"), "reinstalled");
+    cluster.kubectl("create secret generic again --from-file=" + secret);
+    cluster.kubectl("set env statefulset/again --from=secret/again");
+
+    assertThat(awaitReason("again", "LoginDiffers"))
+        .contains("Secret again", "volumes.resetRootPassword")
+        .doesNotContain("reinstalled");
+    assertThat(replicas("again")).isEqualTo(2);
+
+    cluster.kubectl("delete etcdrestore/again");
+    declare("EtcdRestore", "again", restore + ", resetRootPassword: true}");
+    runWorkers("again");
+
+    assertThat(cluster.kubectl("get job/again-restore-0 -o yaml"))
+        .contains("again/etcd-root-password")
+        .doesNotContain("reinstalled");
+    for (int ordinal = 0; ordinal < 2; ordinal++) {
+      RecordedUsers users = restored("again", ordinal).recordedUsers();
+      assertThat(users.rejects("root", "reinstalled")).isFalse();
+      assertThat(users.rejects("root", "lost")).isTrue();
+    }
+  }
+
+  private static void backUpClusterWithLogin() throws Exception {
+    try (EtcdCluster locked =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("locked"))
+            .flags("--bcrypt-cost=4")
+            .start()) {
+      locked.etcdctl("put", "key", "value");
+      locked.etcdctl("user", "add", "root:lost");
+      locked.etcdctl("user", "grant-role", "root", "root");
+      locked.etcdctl("auth", "enable");
+      String endpoints = "endpoints: ['" + locked.endpoints().get(0) + "']";
+      declare("EtcdCluster", "locked", endpoints);
+      declareBackup("locked", "locked");
+      assertThat(awaitReason(BackupResource.class, "locked", "Failing")).contains("loginSecret");
+
+      cluster.kubectl("create secret generic locked --from-literal=etcd-root-password=lost");
+      declare("EtcdCluster", "locked", endpoints + ", loginSecret: locked");
+      eventually()
+          .until(() -> get(BackupResource.class, "locked").getStatus().durableRevision.isPresent());
+    }
+  }
+
+  private static Restore restored(String name, int ordinal) {
+    return Restore.from(RestoreSource.memberDirectory(dataDir(name, ordinal)));
+  }
+
   private static void assertVolumesHaveTheExpectedHash(String name, long revision)
       throws IOException {
     EtcdRestoreStatus.ExpectedHash expected = status(name).hashKv.orElseThrow();
@@ -330,6 +455,7 @@ final class RestoredVolumesTest {
                 - name: etcd
                   image: etcd
                   args: [--data-dir=/data/etcd]
+                  env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
                   volumeMounts: [{name: data, mountPath: /data}]
           volumeClaimTemplates:
             - metadata: {name: data}

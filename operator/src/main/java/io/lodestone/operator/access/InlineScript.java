@@ -44,7 +44,7 @@ final class InlineScript {
           (one, other) -> one.equals(other) ? one : "$(several)");
     }
     List<String> command = new ArrayList<>(launch.command());
-    command.removeIf(InlineScript::isScript);
+    command.removeIf(word -> isScript(word) || word.matches("-[ceux]+")); // and the shell's options
     flags.forEach((name, value) -> command.add("--" + name + "=" + value));
     return new EtcdLaunch(command, variables, launch.user(), launch.workingDirectory());
   }

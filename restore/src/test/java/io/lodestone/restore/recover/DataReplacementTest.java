@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.machine.FileOwners;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +104,41 @@ final class DataReplacementTest {
 
     assertThat(Files.getAttribute(data.resolve("member/db"), "unix:uid")).isEqualTo(1003);
     assertThat(Files.getAttribute(data, "unix:uid")).isEqualTo(1003);
+  }
+
+  @Test
+  void keepsOldDataAndMarkersOutsideOfDataDirectory(@TempDir Path volume) throws Exception {
+    Path inner = volume.resolve("data");
+    write(inner, "old");
+    for (Path marker : BitnamiScripts.markers(inner)) {
+      Files.writeString(marker, "old");
+    }
+    DataReplacement replacement = DataReplacement.ofEtcd(inner, "first").keepingOldDataOn(volume);
+
+    replacement.run(
+        directory -> {
+          write(directory, "new");
+          BitnamiScripts.writeMemberId(directory, 0xabc);
+        });
+
+    assertThat(inner.toFile().list()).containsExactlyInAnyOrder("member", "member_id");
+    assertThat(inner.resolve("member_id")).hasContent("abc");
+    assertThat(volume.resolve("member_removal.log")).doesNotExist();
+    assertThat(volume.resolve("lodestone-recover-first/old/member/db")).hasContent("old");
+
+    replacement.revert();
+
+    assertThat(BitnamiScripts.markers(inner)).allSatisfy(one -> assertThat(one).hasContent("old"));
+  }
+
+  @Test
+  void keepsOldDataInsideAtRootOfVolumeOrIfBegunThere() throws Exception {
+    DataReplacement inside = DataReplacement.ofEtcd(data, "first");
+    assertThat(inside.keepingOldDataOn(data).oldData()).isEqualTo(inside.oldData());
+
+    inside.run(directory -> write(directory, "new"));
+
+    assertThat(inside.keepingOldDataOn(data.getParent()).oldData()).isEqualTo(inside.oldData());
   }
 
   private static void write(Path directory, String content) throws IOException {

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.etcdfile.salvage.SalvageReport;
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import java.io.IOException;
@@ -26,6 +27,7 @@ final class SimulatedStart implements StartingMember {
   boolean joinsExistingCluster;
   boolean forcesNewCluster;
   boolean hasRoom = true;
+  Optional<BitnamiScripts> scripts = Optional.empty();
 
   /** By default, half of the damaged copies are salvaged whole, and the same ones each time. */
   Function<Copy, Optional<SalvageReport>> salvage =
@@ -52,6 +54,11 @@ final class SimulatedStart implements StartingMember {
 
   private Optional<Copy> copy() {
     return machine.copyIn(machine.dataDirectory());
+  }
+
+  @Override
+  public Optional<BitnamiScripts> scripts() {
+    return scripts;
   }
 
   @Override

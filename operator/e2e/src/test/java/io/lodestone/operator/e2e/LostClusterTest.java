@@ -257,6 +257,10 @@ final class LostClusterTest {
         "replicas: 0, template: {spec: {securityContext: {runAsNonRoot: false, runAsUser: 0}}}");
 
     here.declare("EtcdRestore", "wrong-user", restore + ", runAsUser: 1001}");
+    here.awaitReason(RestoreResource.class, "wrong-user", "SpecContradictsPods");
+    // Now only the image knows the user.
+    here.change(
+        StatefulSet.class, "etcd", "template: {spec: {securityContext: {runAsUser: null}}}");
     here.awaitReason(RestoreResource.class, "wrong-user", "VolumeNotAccessible");
     here.kubectl("delete", "pvc/data-etcd-0", "--timeout=1m");
     assertThat(
@@ -267,6 +271,7 @@ final class LostClusterTest {
     here.kubectl("delete", "etcdrestore/wrong-user");
     here.kubectl("scale", "statefulset/etcd", "--replicas=0");
     here.kubectl("delete", "pvc/data-etcd-0", "--timeout=1m");
+    here.change(StatefulSet.class, "etcd", "template: {spec: {securityContext: {runAsUser: 0}}}");
     here.declare("EtcdRestore", "as-root", restore + "}");
     assertRestored(here, "as-root", "etcd", revision, hash);
   }
