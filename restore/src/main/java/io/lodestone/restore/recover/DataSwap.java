@@ -99,11 +99,11 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
     try {
       return !Files.isSymbolicLink(directory)
           && Files.isWritable(parent)
-          && Files.getAttribute(directory, "unix:dev")
-              .equals(Files.getAttribute(parent, "unix:dev"))
           && volumes
               .mountPointOf(path)
-              .equals(volumes.mountPointOf(DurableFiles.parent(Path.of(path)).toString()));
+              .equals(volumes.mountPointOf(DurableFiles.parent(Path.of(path)).toString()))
+          && Files.getAttribute(directory, "unix:dev")
+              .equals(Files.getAttribute(parent, "unix:dev"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

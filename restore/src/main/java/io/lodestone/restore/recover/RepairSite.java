@@ -262,7 +262,7 @@ final class RepairSite {
     DataReplacement swap = swap(onVolume(aside));
     Path old =
         Path.of(installation.dataDirectory())
-            .resolve(place().data().relativize(swap.oldData()))
+            .resolve(place().data().relativize(swap.oldData()).toString())
             .normalize();
     String text =
         "was repaired, because "

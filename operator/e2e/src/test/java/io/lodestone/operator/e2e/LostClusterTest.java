@@ -259,8 +259,11 @@ final class LostClusterTest {
     here.declare("EtcdRestore", "wrong-user", restore + ", runAsUser: 1001}");
     here.awaitReason(RestoreResource.class, "wrong-user", "SpecContradictsPods");
     // Now only the image knows the user.
-    here.change(
-        StatefulSet.class, "etcd", "template: {spec: {securityContext: {runAsUser: null}}}");
+    here.kubectl(
+        "patch",
+        "statefulset/etcd",
+        "--type=json",
+        "--patch=[{op: remove, path: /spec/template/spec/securityContext/runAsUser}]");
     here.awaitReason(RestoreResource.class, "wrong-user", "VolumeNotAccessible");
     here.kubectl("delete", "pvc/data-etcd-0", "--timeout=1m");
     assertThat(
