@@ -1,16 +1,22 @@
 package io.lodestone.backup.setup;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.files.InstallationRecorder;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartHook;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -112,6 +118,11 @@ public record MachineSetup(
   /** Sets this machine up as one of the {@link OtherHosts}, and returns its name. */
   public String receive(AgentDelivery.Bundle bundle) throws IOException, InterruptedException {
     AgentDelivery.receive(machine, installation, bundle);
+    if (autoRepair) {
+      // The machine's first files must come from its agent, since they show that it works.
+      AgentDelivery.awaitKeptFiles(
+          new AgentConfigFile(settings, agentVariables()).read(), machine.hostName());
+    }
     extend(Map::of);
     return machine.hostName();
   }
@@ -145,6 +156,28 @@ public record MachineSetup(
   private void install(StartHook hook) throws IOException, InterruptedException {
     RepairService.install(hook, cluster, environment);
     steps.accept("installed " + hook.name() + ", which runs before each start of etcd");
+    keepFiles();
+  }
+
+  /**
+   * The backup must know of the repair at once, or a replaced machine would come back without it.
+   */
+  private void keepFiles() {
+    try {
+      for (ClusterSettings one :
+          new AgentConfigFile(settings, agentVariables()).read().clusters()) {
+        if (one.name().equals(cluster) && one.files().known()) {
+          try (ObjectStore store = one.repository().open()) {
+            new FileKeeper(machine.root(), one.files(), machine.hostName(), Clock.systemUTC())
+                .keep(new FileSets(store, one.repository().cipher()));
+          }
+        }
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      steps.accept(
+          "warning: the backup does not know of the repair until the agent stores this machine's files: "
+              + FailureText.of(e));
+    }
   }
 
   private void startOn(OtherHosts others) throws IOException, InterruptedException {

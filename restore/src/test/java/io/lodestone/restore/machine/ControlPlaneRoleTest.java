@@ -170,6 +170,31 @@ final class ControlPlaneRoleTest {
     assertThat(ofNode(".spec.taints")).contains(ROLE);
   }
 
+  @Test
+  void pointsRestoredKubeadmConfigAtExternalEtcdOnce() throws Exception {
+    api.kubectl(
+        "create",
+        "configmap",
+        "kubeadm-config",
+        "--namespace=kube-system",
+        "--from-literal=ClusterConfiguration=dns: {}\netcd:\n  local:\n    dataDir: /var/lib/etcd\nkind: ClusterConfiguration\n");
+    write(
+        StaticPod.manifestOf("kube-apiserver"),
+        "spec: {containers: [{name: kube-apiserver, command: [kube-apiserver, '--etcd-servers=https://etcd1:2379', --etcd-cafile=/ca, --etcd-certfile=/cert, --etcd-keyfile=/key]}]}");
+    KubeadmConfigUpdate update =
+        new KubeadmConfigUpdate(
+            machine, new InstallationFinder(machine).findMemberOrControlPlane(Optional.empty()));
+
+    assertThat(update.run().orElseThrow()).contains("it now has etcd.external");
+
+    assertThat(
+            api.kubectl(
+                "get", "configmap/kubeadm-config", "--namespace=kube-system", "--output=yaml"))
+        .contains("external:", "- https://etcd1:2379", "keyFile: /key", "dns: {}")
+        .doesNotContain("local:");
+    assertThat(update.run()).isEmpty();
+  }
+
   private void restoreRole(Duration timeout) throws InterruptedException {
     new ControlPlaneRole(machine, DeletedNodes.NONE, warnings::add).restore(timeout);
   }

@@ -31,6 +31,10 @@ public final class FileReferences {
       Pattern.compile(
           "/(dev|proc|sys|run|var/run|var/log)/.*|.*/bootstrap-kubelet.conf|.*[%$\\p{Cntrl}].*");
 
+  /** A bare machine has these from its operating system. */
+  private static final Pattern SYSTEM_CA_BUNDLE =
+      Pattern.compile("/etc/(ssl|pki/tls)/certs/ca-(certificates|bundle)\\.crt");
+
   private static final Pattern CONTROL_PLANE =
       Pattern.compile("(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)\\.yaml");
 
@@ -63,7 +67,9 @@ public final class FileReferences {
                 new Reference(
                     named.group(2),
                     onHost(pod, named.group(2)),
-                    essential && named.group(1).isEmpty()))
+                    essential
+                        && named.group(1).isEmpty()
+                        && !SYSTEM_CA_BUNDLE.matcher(named.group(2)).matches()))
         .toList();
   }
 

@@ -92,6 +92,17 @@ final class FileReferencesTest {
         .containsExactly("/etc/own.yaml");
   }
 
+  @Test
+  void doesNotRequireCaBundleOfSystem() {
+    assertThat(
+            FileReferences.notKept(
+                List.of(
+                    kept(
+                        "/etc/lodestone/agent.env",
+                        "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt"))))
+        .isEmpty();
+  }
+
   private static KeptFile kept(String path, String text) {
     return new KeptFile(
         path,
