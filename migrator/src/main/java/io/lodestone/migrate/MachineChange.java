@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record MachineChange(Kind kind, String member) {
 
-  /** What is changed, in the order of a migration. */
+  /** What is changed. */
   public enum Kind {
     /** Configures and starts a new member, once it was added as a learner. */
     START_MEMBER,
@@ -23,6 +23,18 @@ public record MachineChange(Kind kind, String member) {
     /** At the cutover, tells kubeadm that etcd is external. */
     UPDATE_KUBEADM_CONFIG,
     /** Stops an old member for good, once it was removed. This is never undone. */
-    RETIRE_MEMBER
+    RETIRE_MEMBER,
+    /**
+     * Turns an old member's automatic repair off, before all other changes. A rejoin would give it
+     * an id that the migration does not remove.
+     */
+    DISABLE_REPAIR,
+    /**
+     * Takes the old members out of a new member's settings, once they were retired. This is never
+     * undone.
+     */
+    WRITE_FINAL_MEMBERS,
+    /** Turns a new member's automatic repair on, as the last change. */
+    ENABLE_REPAIR
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The old and new machines of a cluster whose members are replaced. The migration decides when to
- * change them, and journals each change. Implementations are thread-safe.
+ * The old and new machines of a migration. The migration decides when to change them, and journals
+ * each change. Implementations are thread-safe.
  */
 @NullMarked
 public interface Machines extends Closeable {

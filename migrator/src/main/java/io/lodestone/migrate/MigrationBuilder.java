@@ -162,8 +162,9 @@ public final class MigrationBuilder {
   }
 
   /**
-   * Lets {@link #byMembers} start, reconfigure and retire what runs on these machines. The hooks
-   * run as well. Each run and each plan closes {@code machines} at its end.
+   * Lets {@link #byMembers} start, reconfigure and retire what runs on these machines. With {@link
+   * #byLog}, they set up the new members, and {@link #hosts} start them. The hooks run as well.
+   * Each run and each plan closes {@code machines} at its end.
    */
   @CanIgnoreReturnValue
   public MigrationBuilder machines(Machines machines) {
@@ -311,8 +312,10 @@ public final class MigrationBuilder {
         && newMembers.size() != destination.endpoints().size()) {
       throw new IllegalArgumentException("byMembers needs one endpoint for each new member");
     }
-    if (machines.isPresent() && method != MigrationMethod.BY_MEMBERS) {
-      throw new IllegalArgumentException("machines need byMembers");
+    if (machines.isPresent()
+        && method != MigrationMethod.BY_MEMBERS
+        && (method != MigrationMethod.BY_LOG || hosts.isEmpty())) {
+      throw new IllegalArgumentException("machines need byMembers, or byLog and hosts");
     }
     if (fence == FenceKind.HOOK && (hooks.fence().isEmpty() || hooks.unfence().isEmpty())) {
       throw new IllegalArgumentException("the fence HOOK needs a fence and an unfence command");

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param hosts take the place of a start command
  * @param retireCommand stops the source, or disconnects its clients
  * @param retirement does the same, after that command
- * @param machines are changed while the members are replaced
+ * @param machines are set up and retired by the migration
  */
 @NullMarked
 public record MigrationStrategy(
@@ -86,6 +86,8 @@ public record MigrationStrategy(
 
   /** Whether the migration ends by retiring the source. */
   public boolean retiresSource() {
-    return retireCommand.isPresent() || retirement.isPresent();
+    return retireCommand.isPresent()
+        || retirement.isPresent()
+        || (machines.isPresent() && method != MigrationMethod.BY_MEMBERS);
   }
 }

@@ -1,11 +1,11 @@
 package io.lodestone.backup.setup;
 
 import com.google.common.base.Splitter;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.InstalledAgent;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.files.DurableFiles;
@@ -103,16 +103,12 @@ record AgentBundle(
   /** Any other certificate was issued for the backup, and may be its login to etcd. */
   private static boolean belongsToMachine(Machine machine, String certificate)
       throws IOException, InterruptedException {
-    try {
-      return Path.of(certificate).startsWith(machine.resolve("/etc/kubernetes"))
-          || LocalCluster.find(machine, Optional.empty())
-              .member()
-              .tls()
-              .certificateFile()
-              .equals(Optional.of(Path.of(certificate)));
-    } catch (LodestoneException e) {
-      return false; // The machine has no single member, and a copy of the certificate works too.
-    }
+    return Path.of(certificate).startsWith(machine.resolve("/etc/kubernetes"))
+        || new InstallationFinder(machine)
+            .all().stream()
+                .flatMap(member -> member.installation().access().certificateFile().stream())
+                .map(machine::resolve)
+                .anyMatch(Path.of(certificate)::equals);
   }
 
   private static List<String> namedFiles(Map<String, Object> group, Predicate<String> settings) {

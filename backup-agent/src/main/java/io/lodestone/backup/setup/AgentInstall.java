@@ -6,6 +6,7 @@ import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.InstalledAgent;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.settings.InvalidConfigException;
@@ -73,16 +74,15 @@ final class AgentInstall {
         write(file.getKey(), file.getValue());
       }
     }
-    Optional<String> unit = Optional.of("etcd.service");
-    Optional<Path> etcd =
-        new InstallationFinder(machine)
-            .find(unit).member().command(machine).stream()
-                .limit(1)
-                .map(machine::resolve)
-                .filter(Files::isExecutable)
-                .findFirst();
+    MemberDescription member =
+        new InstallationFinder(machine).forCluster(endpoints).describe(Optional.empty());
+    Optional<Path> etcd = member.program().map(machine::resolve).filter(Files::isExecutable);
     String text =
-        bundle.settingsFor(settings, endpoints, LocalCluster.find(machine, unit).member(), etcd);
+        bundle.settingsFor(
+            settings,
+            endpoints,
+            LocalCluster.find(machine, Optional.of(member.name())).member(),
+            etcd);
     boolean repeated = Files.exists(settings);
     write(settings, text);
     for (String name : bundle.clusters().keySet()) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Changes this machine's backup agent while a migration replaces the members of a cluster. Every
+ * Changes this machine's backup agent while a migration moves a cluster to new machines. Every
  * method may be repeated after a crash. Immutable.
  *
  * <p>{@code members} are the client URLs of all old and new members. They select the cluster's
@@ -81,9 +81,7 @@ public final class AgentMove {
     return parse(bundle, AgentBundle.class).leftOutOn(machine);
   }
 
-  /**
-   * Starts an agent beside the running {@code etcd.service}, and waits until its files are kept.
-   */
+  /** Starts an agent beside the running member, and waits until its files are kept. */
   public void install(String bundle, List<String> endpoints)
       throws IOException, InterruptedException {
     new AgentInstall(machine).install(parse(bundle, AgentBundle.class), endpoints);
@@ -144,10 +142,64 @@ public final class AgentMove {
             .filter(source -> names.contains(source.cluster()))
             .toList(),
         cluster -> {});
+    resumeIfRetired(agent);
+  }
+
+  private static void resumeIfRetired(InstalledAgent agent)
+      throws IOException, InterruptedException {
     if (Files.exists(retirement(agent))) {
       agent.enableAndStart();
       Files.delete(retirement(agent));
     }
+  }
+
+  /**
+   * Returns the entries that {@link #follow} changes: those of the whole cluster without {@code
+   * moves-to}.
+   */
+  public List<String> entriesToFollow(List<String> members)
+      throws IOException, InterruptedException {
+    return entries(members).stream()
+        .filter(cluster -> cluster.prefix().isEmpty() && cluster.identityAfterMove().isEmpty())
+        .map(NamedCluster::name)
+        .toList();
+  }
+
+  /** Lets the agent follow the cutover to a new cluster, and a rollback, by itself. */
+  public void follow(List<String> members, List<String> endpoints)
+      throws IOException, InterruptedException {
+    setMovesTo(
+        entriesToFollow(members),
+        "{endpoints: " + JsonMappers.plain().writeValueAsString(endpoints) + "}");
+  }
+
+  /**
+   * Records in the repository which cluster is in use, if the other is fenced. The agent does so
+   * only after the first write.
+   */
+  public void recordMove(List<String> members) throws IOException, InterruptedException {
+    for (NamedCluster cluster : entries(members)) {
+      if (cluster.identityAfterMove().isPresent()) {
+        BackupWait.MOVE.run(agent(), cluster.name(), Duration.ZERO);
+      }
+    }
+  }
+
+  /** Undoes {@link #follow} for these entries, and {@link #retire}. */
+  public void stopFollowing(List<String> members, List<String> names)
+      throws IOException, InterruptedException {
+    recordMove(members);
+    setMovesTo(names, "null");
+    resumeIfRetired(agent());
+  }
+
+  private void setMovesTo(List<String> names, String value)
+      throws IOException, InterruptedException {
+    String text = TextFile.read(agent().settings());
+    for (String name : names) {
+      text = YamlText.set(text, List.of("clusters", name, "moves-to"), value);
+    }
+    replaceSettings(agent(), text, names, cluster -> {});
   }
 
   /** Disables the agent unless it has other clusters. Its settings and keyset stay. */
@@ -216,13 +268,19 @@ public final class AgentMove {
         text = withPath(text, source.cluster(), "key", source.key());
       }
     }
+    replaceSettings(agent, text, sources.stream().map(Source::cluster).toList(), check);
+  }
+
+  /** Changes nothing unless these clusters of the new settings pass the check. */
+  private static void replaceSettings(
+      InstalledAgent agent, String text, List<String> names, Consumer<NamedCluster> check)
+      throws IOException, InterruptedException {
+    Path file = agent.settings().toRealPath();
     Path untried = file.resolveSibling(file.getFileName() + ".untried");
     try {
       DurableFiles.replace(untried, text, BackupSetup.OWNER_ONLY);
-      for (Source source : sources) {
-        check.accept(
-            NamedCluster.read(
-                untried, Optional.of(source.cluster()), ServiceEnvironment.of(agent)));
+      for (String name : names) {
+        check.accept(NamedCluster.read(untried, Optional.of(name), ServiceEnvironment.of(agent)));
       }
       // The agent may run as another user.
       for (String attribute : List.of("posix:owner", "posix:group", "posix:permissions")) {

@@ -5,10 +5,12 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.CorruptAlarm;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -21,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,31 @@ enum BackupWait {
           () -> cluster.files().isEmpty() || keeper.isUpToDate(repository.fileSets()),
           "the agent on " + host + " has not backed up that machine's files",
           timeout);
+    }
+  },
+
+  /**
+   * The repository knows of a cutover to the cluster of {@code moves-to}, or of a rollback. Records
+   * it unless the agent has.
+   */
+  MOVE {
+    @Override
+    void await(ClusterSettings cluster, Repository repository, String host, Duration timeout)
+        throws IOException {
+      try (EtcdConnection source = EtcdConnection.open(cluster.source());
+          EtcdConnection destination = EtcdConnection.open(cluster.movesTo().orElseThrow())) {
+        boolean forward = CorruptAlarm.isInStatus(source);
+        if (forward != CorruptAlarm.isInStatus(destination)) {
+          EtcdConnection left = forward ? source : destination;
+          EtcdConnection entered = forward ? destination : source;
+          repository
+              .successions()
+              .recordMove(left.clusterId(), entered.clusterId(), left.revision(), Instant.now());
+        }
+      } catch (UnavailableException e) {
+        // A side was never started, or is lost. Without a record, the order follows from the
+        // backups.
+      }
     }
   },
 

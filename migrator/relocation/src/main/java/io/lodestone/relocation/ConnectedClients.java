@@ -6,9 +6,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.migrate.RemainingClients.Connections;
-import io.lodestone.relocation.host.Host;
 import io.lodestone.relocation.host.TcpConnection;
-import io.lodestone.restore.machine.Machine;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +50,7 @@ record ConnectedClients(Layout layout, Hosts hosts) {
   /** All connections from a machine that cannot be asked count as clients. */
   private List<TcpConnection> origins(Map<String, String> errors)
       throws IOException, InterruptedException {
-    List<TcpConnection> origins = new ArrayList<>(TcpConnection.list(Machine.local()));
+    List<TcpConnection> origins = new ArrayList<>(hosts.ownConnections(layout.clientPorts()));
     for (String host : Iterables.concat(layout.oldHosts(), layout.newHosts())) {
       origins.addAll(connectionsOf(host, errors));
     }
@@ -65,7 +63,9 @@ record ConnectedClients(Layout layout, Hosts hosts) {
   private List<TcpConnection> connectionsOf(String host, Map<String, String> errors)
       throws IOException, InterruptedException {
     try {
-      return errors.containsKey(host) ? List.of() : hosts.ask(host, Host::connections);
+      return errors.containsKey(host)
+          ? List.of()
+          : hosts.ask(host, one -> one.connections(layout.clientPorts()));
     } catch (LodestoneException e) {
       errors.put(host, FailureText.reason(e));
       return List.of();

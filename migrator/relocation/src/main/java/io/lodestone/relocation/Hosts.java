@@ -1,91 +1,28 @@
 package io.lodestone.relocation;
 
-import io.lodestone.concurrent.Threads;
 import io.lodestone.relocation.host.Host;
-import io.lodestone.relocation.host.ThisMachine;
-import io.lodestone.restore.machine.Machine;
-import java.io.BufferedReader;
+import io.lodestone.relocation.host.TcpConnection;
+import io.lodestone.restore.machine.UnreachableHostsException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.Writer;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * The connections to a migration's machines. Each is opened when it is needed, and again after a
- * failure. Thread-safe; the calls to one machine run one at a time.
- */
-public final class Hosts implements Closeable {
-  private static final Logger LOG = LoggerFactory.getLogger(Hosts.class);
-
-  private final Ssh ssh;
-  private final Duration timeout;
-  private final Map<String, Object> locks = new ConcurrentHashMap<>();
-  private final Map<String, Host> open = new ConcurrentHashMap<>();
-
-  /** Reaches another machine. */
-  public interface Ssh {
-    /** Returns a command that calls {@link Hosts#serve} there, as root. */
-    List<String> command(String host) throws IOException, InterruptedException;
-  }
-
+/** Reaches the machines of a migration by their names. Implementations are thread-safe. */
+public interface Hosts extends Closeable {
+  /** Calls on one machine, with a result. */
   interface Query<T> {
     T ask(Host host) throws IOException, InterruptedException;
   }
 
+  /** Calls on one machine. */
   interface Action {
     void run(Host host) throws IOException, InterruptedException;
   }
 
-  /**
-   * Connects to nothing yet.
-   *
-   * @param timeout after which a call is given up, since ssh does not notice a dead machine
-   */
-  public Hosts(Ssh ssh, Duration timeout) {
-    this.ssh = ssh;
-    this.timeout = timeout;
-  }
+  /** Fails with {@link UnreachableHostsException} if no connection can be made. */
+  <T> T ask(String name, Query<T> query) throws IOException, InterruptedException;
 
-  /** Answers the calls of a migration on another machine, until the input ends. */
-  public static void serve(BufferedReader in, Writer out) throws IOException {
-    Host.PROTOCOL.serve(new ThisMachine(Machine.local()), in, out);
-  }
-
-  <T> T ask(String name, Query<T> query) throws IOException, InterruptedException {
-    synchronized (locks.computeIfAbsent(name, any -> new Object())) {
-      Host host = open.get(name);
-      if (host == null) {
-        host =
-            isThisMachine(name)
-                ? new ThisMachine(Machine.local())
-                : Host.PROTOCOL.connect(name, ssh.command(name));
-        open.put(name, host);
-      }
-      ScheduledExecutorService watchdog =
-          Executors.newSingleThreadScheduledExecutor(Threads.daemons("ssh-timeout"));
-      try {
-        Future<?> unused =
-            watchdog.schedule(() -> disconnect(name), timeout.toMillis(), TimeUnit.MILLISECONDS);
-        return query.ask(host);
-      } catch (IOException | RuntimeException e) {
-        disconnect(name);
-        throw e;
-      } finally {
-        watchdog.shutdownNow();
-      }
-    }
-  }
-
-  void run(String name, Action action) throws IOException, InterruptedException {
+  default void run(String name, Action action) throws IOException, InterruptedException {
     boolean unused =
         ask(
             name,
@@ -95,28 +32,10 @@ public final class Hosts implements Closeable {
             });
   }
 
-  /** Root often may not log in to its own machine. */
-  private static boolean isThisMachine(String name) {
-    return name.replaceFirst(".*@", "").equals(Machine.local().hostName())
-        && "root".equals(System.getProperty("user.name"));
-  }
+  /** Lists the connections from or to these ports on the machine that runs the migration. */
+  List<TcpConnection> ownConnections(List<Integer> ports) throws IOException;
 
-  private void disconnect(String name) {
-    Host host = open.remove(name);
-    if (host != null) {
-      try {
-        host.close();
-      } catch (IOException e) {
-        LOG.atDebug()
-            .setCause(e)
-            .addKeyValue("host", name)
-            .log("the connection was already broken");
-      }
-    }
-  }
-
+  /** Closes the connections. The next call opens them again. */
   @Override
-  public void close() {
-    open.keySet().forEach(this::disconnect);
-  }
+  void close();
 }

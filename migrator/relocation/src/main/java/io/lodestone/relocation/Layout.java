@@ -2,17 +2,27 @@ package io.lodestone.relocation;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
+import io.lodestone.relocation.host.ClusterRef;
 import io.lodestone.settings.InvalidConfigException;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The old and new machines of a cluster. Hosts are as ssh takes them. Immutable.
  *
  * @param source has an endpoint for each old member
+ * @param oldHosts those of the old members, and of API servers on other machines
+ * @param installation the old members' unit or container; if empty, their URLs select it
+ * @param newCluster whether the new members get a copy of the data instead of joining the old ones
  */
-public record Layout(ClientOptions source, List<String> oldHosts, List<Target> targets) {
+public record Layout(
+    ClientOptions source,
+    List<String> oldHosts,
+    List<Target> targets,
+    Optional<String> installation,
+    boolean newCluster) {
 
   /** A new member and its machine. */
   public record Target(String host, String name, URI peerUrl, URI clientUrl) {
@@ -41,6 +51,27 @@ public record Layout(ClientOptions source, List<String> oldHosts, List<Target> t
     return Stream.concat(
             source.endpoints().stream().map(Endpoint::toString), newEndpoints().stream())
         .toList();
+  }
+
+  ClusterRef oldCluster() {
+    return new ClusterRef(allEndpoints(), installation);
+  }
+
+  ClusterRef newMembers() {
+    return new ClusterRef(newEndpoints(), Optional.empty());
+  }
+
+  List<Integer> clientPorts() {
+    return Stream.concat(
+            source.endpoints().stream().map(Endpoint::port),
+            targets.stream().map(target -> target.clientUrl().getPort()))
+        .distinct()
+        .toList();
+  }
+
+  /** The new members, each as {@code NAME=PEER_URL}. */
+  public List<String> initialCluster() {
+    return targets.stream().map(target -> target.name() + "=" + target.peerUrl()).toList();
   }
 
   List<String> newHosts() {

@@ -1,34 +1,64 @@
 package io.lodestone.relocation;
 
+import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.backup.setup.PresentEndpoints;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.plan.MigrationDefaults;
+import io.lodestone.migrate.plan.RoundTrip;
+import io.lodestone.relocation.host.Addresses;
+import io.lodestone.relocation.host.ClusterRef;
 import io.lodestone.relocation.host.Host;
+import io.lodestone.relocation.host.OldMachine;
+import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.URI;
-import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Works out a {@link Layout} from one old member and the new machines. Stateless. */
+/**
+ * Works out a {@link Layout} from one old member and the new machines. Changes nothing. Used once.
+ */
 public final class LayoutFinder {
-  private LayoutFinder() {}
+  private static final Logger LOG = LoggerFactory.getLogger(LayoutFinder.class);
+
+  /** Each running API server keeps a key here that ends with its address. */
+  private static final String API_SERVERS = "/registry/masterleases";
+
+  private static final int MOST_API_SERVERS = 32;
+
+  private final ClientOptions source;
+  private final Optional<String> installation;
+  private final Hosts hosts;
+
+  public LayoutFinder(ClientOptions source, Optional<String> installation, Hosts hosts) {
+    this.source = source;
+    this.installation = installation;
+    this.hosts = hosts;
+  }
 
   /**
    * Names each new member after its machine. It gets the old ports, on the address from which it
    * reaches an old member.
    *
-   * @param oldHosts if there are none, they follow from the member list, with the new hosts' user
+   * @param oldHosts if there are none, they follow from the cluster, with the new hosts' user
    */
-  public static Layout find(
-      ClientOptions source, List<String> oldHosts, List<String> newHosts, Hosts hosts)
+  public Layout find(List<String> oldHosts, List<String> newHosts)
       throws IOException, InterruptedException {
     List<Member> members;
     try (EtcdConnection cluster = EtcdConnection.open(source)) {
@@ -36,37 +66,163 @@ public final class LayoutFinder {
           cluster.memberList().stream().sorted(Comparator.comparing(Member::getName)).toList();
     }
     String user = newHosts.get(0).replaceFirst("[^@]*$", "");
+    URI peer = URI.create(members.get(0).getPeerURLs(0));
+    if (members.size() == 1 && isIsolated(peer)) {
+      return forNewCluster(
+          members.get(0), oldHosts.isEmpty() ? List.of(user + ownHost()) : oldHosts, newHosts);
+    }
     List<String> found = new ArrayList<>();
     for (Member member : members) {
       found.add(user + hostOf(member));
     }
     List<Endpoint> endpoints = new PresentEndpoints(source).find();
-    URI peer = URI.create(members.get(0).getPeerURLs(0));
     List<Layout.Target> targets = new ArrayList<>();
     for (String host : newHosts) {
       String address = hosts.ask(host, one -> one.addressTowards(peer.toString()));
-      targets.add(
-          new Layout.Target(
-              host,
-              hosts.ask(host, Host::newMachine).hostName(),
-              MemberSettings.withHost(peer, address),
-              MemberSettings.withHost(URI.create(endpoints.get(0).toString()), address)));
+      targets.add(target(host, address, peer, URI.create(endpoints.get(0).toString())));
     }
     return new Layout(
-        source.withEndpoints(endpoints), oldHosts.isEmpty() ? found : oldHosts, targets);
+        source.withEndpoints(endpoints),
+        oldHosts.isEmpty() ? withControlPlanes(found, user, endpoints) : oldHosts,
+        targets,
+        installation,
+        /* newCluster= */ false);
   }
 
-  /** Whether the old members are static pods of kubeadm. */
-  public static boolean isKubeadm(Layout layout, Hosts hosts)
+  /** Returns the other settings for a layout, with its directories in {@code folder}. */
+  public MigrationDefaults defaults(Layout layout, Path folder)
       throws IOException, InterruptedException {
-    return !OldMachines.survey(layout, hosts).controlPlanes().isEmpty();
+    return layout.newCluster()
+        ? MigrationDefaults.ofIsolatedMember(folder)
+        : MigrationDefaults.ofReplacedMembers(
+            !OldMachines.survey(layout, hosts).controlPlanes().isEmpty(), folder);
+  }
+
+  /** Whether the URL is on loopback, or has a name that only the member's own network knows. */
+  private static boolean isIsolated(URI peer) {
+    return MemberSettings.isLocal(peer) || Addresses.of(peer.getHost()).isEmpty();
+  }
+
+  /**
+   * Such a member's URLs do not say where it runs, and another etcd here must not be taken for it.
+   */
+  private String ownHost() throws IOException, InterruptedException {
+    Machine machine = Machine.local();
+    if (new InstallationFinder(machine)
+        .forCluster(reference(source.endpoints()).urls())
+        .allInCluster()
+        .isEmpty()) {
+      throw new InvalidConfigException(
+          "no member on this machine has the endpoint " + source.endpoints().get(0),
+          "run this on the member's machine, and name no endpoints");
+    }
+    return machine.hostName();
+  }
+
+  private Layout forNewCluster(Member member, List<String> oldHosts, List<String> newHosts)
+      throws IOException, InterruptedException {
+    URI peer = URI.create(member.getPeerURLs(0));
+    List<Layout.Target> targets = new ArrayList<>();
+    for (String host : newHosts) {
+      targets.add(target(host, addressOf(host, peer), peer, URI.create(member.getClientURLs(0))));
+    }
+    OldMachines old =
+        OldMachines.survey(
+            new Layout(source, oldHosts, targets, installation, /* newCluster= */ true), hosts);
+    return new Layout(
+        source, oldHosts, targets, Optional.of(old.model().installation()), /* newCluster= */ true);
+  }
+
+  /** Returns the address that the host's name has here, or else one of its own that answers. */
+  private String addressOf(String host, URI peer) throws IOException, InterruptedException {
+    List<String> addresses = new ArrayList<>(hosts.ask(host, Host::addresses));
+    addresses.removeAll(Addresses.own()); // Docker's bridge has the same address everywhere.
+    return addresses.stream()
+        .filter(Addresses.of(host.replaceFirst(".*@", ""))::contains)
+        .findFirst()
+        .or(
+            () ->
+                addresses.stream()
+                    .filter(
+                        address ->
+                            RoundTrip.toPort(
+                                    Endpoint.parse(
+                                        MemberSettings.withHost(peer, address).toString()))
+                                .isPresent())
+                    .findFirst())
+        .orElseThrow(
+            () ->
+                new LodestoneException(
+                    "this machine reaches none of the addresses of " + host + ": " + addresses,
+                    "open its client and peer ports to this machine"));
+  }
+
+  private Layout.Target target(String host, String address, URI peer, URI client)
+      throws IOException, InterruptedException {
+    return new Layout.Target(
+        host,
+        hosts.ask(host, Host::newMachine).hostName(),
+        MemberSettings.withHost(peer, address),
+        MemberSettings.withHost(client, address));
+  }
+
+  private ClusterRef reference(List<Endpoint> endpoints) {
+    return new ClusterRef(endpoints.stream().map(Endpoint::toString).toList(), installation);
+  }
+
+  /**
+   * Adds the machines that run only an API server. One that cannot be asked is left to the user, as
+   * any other client is.
+   */
+  private List<String> withControlPlanes(
+      List<String> ofMembers, String user, List<Endpoint> endpoints)
+      throws IOException, InterruptedException {
+    List<String> found = new ArrayList<>(ofMembers);
+    Set<String> known = new HashSet<>();
+    for (String host : ofMembers) {
+      known.addAll(hosts.ask(host, Host::addresses));
+    }
+    for (String address : apiServerAddresses()) {
+      if (Addresses.isLocal(address) || !Collections.disjoint(known, Addresses.of(address))) {
+        continue;
+      }
+      String host =
+          user + (Addresses.isThisMachine(address) ? Machine.local().hostName() : address);
+      try {
+        OldMachine machine = hosts.ask(host, one -> one.oldMachine(reference(endpoints)));
+        if (machine.apiServer() && machine.member().isEmpty()) {
+          found.add(host);
+        }
+      } catch (LodestoneException e) {
+        LOG.atWarn()
+            .addKeyValue("host", host)
+            .addKeyValue("reason", e.getMessage())
+            .log("cannot move an API server; add its machine to source-hosts, or move it yourself");
+      }
+    }
+    return found;
+  }
+
+  private List<String> apiServerAddresses() {
+    RangeRequest keys =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(API_SERVERS + "/"))
+            .setRangeEnd(ByteString.copyFromUtf8(API_SERVERS + "0"))
+            .setKeysOnly(true)
+            .setLimit(MOST_API_SERVERS)
+            .build();
+    try (EtcdConnection cluster = EtcdConnection.open(source)) {
+      return cluster.range(keys).getKvsList().stream()
+          .map(key -> key.getKey().toStringUtf8().replaceFirst(".*/", ""))
+          .filter(InetAddresses::isInetAddress)
+          .toList();
+    }
   }
 
   /** Prefers a name to an address, since ssh usually knows a machine's key by its name. */
   private static String hostOf(Member member) throws IOException {
     URI peer = URI.create(member.getPeerURLs(0));
-    InetAddress address = InetAddress.getByName(peer.getHost());
-    if (address.isLoopbackAddress() && MemberSettings.isLocal(peer)) {
+    if (isIsolated(peer)) {
       throw new LodestoneException(
           "member "
               + member.getName()
@@ -75,17 +231,11 @@ public final class LayoutFinder {
               + ", which other machines cannot reach",
           "give it a reachable one with 'etcdctl member update' and --listen-peer-urls");
     }
-    if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+    if (Addresses.isThisMachine(peer.getHost())) {
       return Machine.local().hostName();
     }
-    return resolvesTo(member.getName(), address) ? member.getName() : MemberSettings.hostOf(peer);
-  }
-
-  private static boolean resolvesTo(String name, InetAddress address) {
-    try {
-      return List.of(InetAddress.getAllByName(name)).contains(address);
-    } catch (UnknownHostException e) {
-      return false; // A member's name need not be that of a machine.
-    }
+    return Collections.disjoint(Addresses.of(member.getName()), Addresses.of(peer.getHost()))
+        ? MemberSettings.hostOf(peer)
+        : member.getName();
   }
 }

@@ -15,13 +15,16 @@ import io.lodestone.relocation.host.NewMember;
 import io.lodestone.relocation.host.OldMember;
 import io.lodestone.relocation.host.SettingsUpgrade;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks the machines of a migration, and says what will happen to them. Used once. */
 final class MachineChecks {
@@ -67,10 +70,16 @@ final class MachineChecks {
     if (dropsV2) {
       // All members have the same v2 data.
       String first = old.members().keySet().iterator().next();
-      attempt("v2", first, host -> checks.add(host.checkV2Data()));
+      attempt("v2", first, host -> checks.add(host.checkV2Data(old.cluster())));
     }
-    clients();
-    backup();
+    List<String> agents = old.agents(hosts);
+    if (layout.newCluster()) {
+      clientsOfNewCluster();
+    } else {
+      clients();
+    }
+    backup(agents);
+    repair(agents);
     checks.add(
         PreflightCheck.fine(
             "old members",
@@ -116,6 +125,57 @@ final class MachineChecks {
       throws IOException, InterruptedException {
     NewMember.Facts machine = hosts.ask(target.host(), Host::newMachine);
     hosts.run(target.host(), host -> host.requireVacant(target.name()));
+    if (!layout.newCluster()) {
+      requireJoinable(target, machine, members, oldVersions);
+    } else if (!EtcdVersion.parse(machine.etcdVersion()).canBeMovedTo()) {
+      throw new LodestoneException(
+          target.host() + " has etcd " + machine.etcdVersion(), "install 3.4 or later there");
+    }
+    for (String version : oldVersions) {
+      if (EtcdVersion.isOlder(machine.etcdVersion(), version)) {
+        checks.add(
+            PreflightCheck.warning(
+                "release",
+                target.host()
+                    + " has etcd "
+                    + machine.etcdVersion()
+                    + ", so the move is a downgrade from "
+                    + version,
+                "install " + version + " or later there, or you lose its fixes"));
+      }
+    }
+    checks.add(
+        PreflightCheck.fine(
+            "new member",
+            target.name()
+                + (layout.newCluster() ? " starts with etcd " : " joins with etcd ")
+                + machine.etcdVersion()
+                + " at "
+                + target.clientUrl()
+                + ", with the settings of "
+                + old.model().name()));
+    if (machine.state().lacksService()) {
+      checks.add(
+          PreflightCheck.fine(
+              "new member",
+              target.name()
+                  + " gets a systemd unit"
+                  + (machine.state().lacksUser() ? " and a user" : "")
+                  + " for etcd"));
+    }
+    checks.addAll(new MemberFiles(hosts, old, target, machine).check());
+    for (OldMember.Facts member : old.members().values()) {
+      checks.addAll(Omissions.of(member, target, machine.unitOptions()));
+    }
+    settings(
+        hosts.ask(
+            target.host(),
+            host -> host.upgrade(MemberSettings.derive(old.model().settings(), target))));
+  }
+
+  private void requireJoinable(
+      Layout.Target target, NewMember.Facts machine, List<Member> members, List<String> oldVersions)
+      throws IOException, InterruptedException {
     for (Member member : members) {
       String unused = hosts.ask(target.host(), host -> host.addressTowards(member.getPeerURLs(0)));
     }
@@ -136,24 +196,6 @@ final class MachineChecks {
             "install the same minor release there, or the next one");
       }
     }
-    checks.add(
-        PreflightCheck.fine(
-            "new member",
-            target.name()
-                + " joins with etcd "
-                + machine.etcdVersion()
-                + " at "
-                + target.clientUrl()
-                + ", with the settings of "
-                + old.model().name()));
-    checks.addAll(new MemberFiles(hosts, old, target, machine).check());
-    for (OldMember.Facts member : old.members().values()) {
-      checks.addAll(Omissions.of(member, target, machine.unitOptions()));
-    }
-    settings(
-        hosts.ask(
-            target.host(),
-            host -> host.upgrade(MemberSettings.derive(old.model().settings(), target))));
   }
 
   private void mixedReleases() {
@@ -188,10 +230,36 @@ final class MachineChecks {
     }
   }
 
-  private void clients() throws IOException, InterruptedException {
-    for (String name : layout.oldHosts()) {
-      attempt("clients", name, Host::connections);
+  private void clientsOfNewCluster() {
+    checks.add(
+        old.controlPlanes().isEmpty()
+            ? PreflightCheck.fine(
+                "clients",
+                "after the cutover, their writes fail until you point them at "
+                    + String.join(",", layout.newEndpoints()))
+            : PreflightCheck.problem(
+                "API servers",
+                "they are moved only while the new members join the old one",
+                "give it a peer URL that other machines reach, with 'etcdctl member update' and --listen-peer-urls, and plan anew"));
+    for (Layout.Target target : layout.targets()) {
+      List<String> plain =
+          Stream.of(target.clientUrl(), target.peerUrl())
+              .map(URI::toString)
+              .filter(url -> url.startsWith("http:"))
+              .toList();
+      if (!plain.isEmpty()) {
+        checks.add(
+            PreflightCheck.warning(
+                "network",
+                target.name()
+                    + " serves its network without TLS, at "
+                    + String.join(" and ", plain),
+                "let only the clients, the new members and this machine through its firewall"));
+      }
     }
+  }
+
+  private void clients() throws IOException, InterruptedException {
     List<String> controlPlanes = old.controlPlanes();
     if (controlPlanes.isEmpty()) {
       checks.add(
@@ -203,7 +271,7 @@ final class MachineChecks {
       attempt("API servers", name, Host::apiServerFlags);
       attempt("API servers", name, host -> host.awaitApiServer(Duration.ofSeconds(10)));
     }
-    attempt("API servers", controlPlanes.get(0), Host::kubeadmEtcd);
+
     checks.add(
         controlPlanes.size() == 1
             ? PreflightCheck.warning(
@@ -217,25 +285,52 @@ final class MachineChecks {
         PreflightCheck.fine(
             "controllers",
             "a controller manager or scheduler may lose its election while its API server restarts"));
-    checks.add(
-        PreflightCheck.fine(
-            "kubeadm", "kubeadm-config gets the external etcd, which kubeadm does not upgrade"));
-    checks.add(
-        PreflightCheck.fine(
-            "kubeadm",
-            "the new members get etcd's settings, but not its pod's resources, probes or other variables"));
+    Optional<String> kubeadm = old.kubeadmHost();
+    if (kubeadm.isPresent()) {
+      attempt("API servers", kubeadm.get(), Host::kubeadmEtcd);
+      checks.add(
+          PreflightCheck.fine(
+              "kubeadm", "kubeadm-config gets the external etcd, which kubeadm does not upgrade"));
+      checks.add(
+          PreflightCheck.fine(
+              "kubeadm",
+              "the new members get etcd's settings, but not a pod's resources, probes or other variables"));
+    }
   }
 
-  private void backup() throws IOException, InterruptedException {
-    if (old.agents().isEmpty()) {
+  private void repair(List<String> agents) throws IOException, InterruptedException {
+    for (String name : old.withRepair()) {
+      attempt("repair", name, host -> host.backupForRepair(old.cluster()));
+    }
+    if (!old.withRepair().isEmpty()) {
+      checks.add(
+          agents.isEmpty()
+              ? Omissions.warning(
+                  "automatic repair",
+                  "after the migration, set up the backup on each new machine, with automatic repair")
+              : PreflightCheck.fine(
+                  "repair",
+                  "automatic repair is off during the move; then it is on for the new members, or after an undo for the old ones"));
+    }
+  }
+
+  private void backup(List<String> agents) throws IOException, InterruptedException {
+    if (agents.isEmpty()) {
       checks.add(
           PreflightCheck.warning(
               "backup",
               "no agent's unit on the old machines backs this cluster up",
               "set one up first, and it moves too; give any other backup the new endpoints"));
+      checks.add(
+          Omissions.warning(
+              "a backup that runs in a container or on another machine",
+              "give it the new endpoints"
+                  + (old.kubeadmHost().isPresent()
+                      ? "; if it has a copy of healthcheck-client.crt, copy that again after the move, since kubeadm stops renewing it"
+                      : "")));
       return;
     }
-    String bundle = hosts.ask(old.agents().get(0), host -> host.exportAgent(layout.allEndpoints()));
+    String bundle = hosts.ask(agents.get(0), host -> host.exportAgent(layout.allEndpoints()));
     for (String name : layout.newHosts()) {
       attempt("backup", name, host -> host.requireRoomForAgent(bundle));
       attempt(
@@ -249,7 +344,7 @@ final class MachineChecks {
         PreflightCheck.fine(
             "backup",
             "agents start on the new machines, and continue the same history; they get the settings and variables of "
-                + old.agents().get(0)
+                + agents.get(0)
                 + ", in a standard unit"));
   }
 

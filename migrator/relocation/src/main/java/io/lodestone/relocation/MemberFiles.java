@@ -7,6 +7,7 @@ import io.lodestone.relocation.host.NewMember;
 import io.lodestone.relocation.host.OldMember;
 import io.lodestone.restore.machine.CertificateNames;
 import io.lodestone.restore.machine.Issuer;
+import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.tls.PemFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -37,10 +38,19 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
     for (Port port : Port.values()) {
       String model = old.model().certificates().get(port.flag("cert-file"));
       String own = machine.certificates().get(port.certificate());
-      String file = target.host() + ":" + NewMember.PKI + port.certificate();
+      String file = target.host() + ":" + MemberInstaller.PKI + port.certificate();
       if (model == null) {
         continue;
       }
+      Optional<String> issuer = issuerOf(model);
+      issuer
+          .filter(host -> !old.controlPlanes().contains(host))
+          .ifPresent(
+              host ->
+                  checks.add(
+                      Omissions.warning(
+                          "the CA's key on " + host,
+                          "copy it to a safe place before you give up that machine; new members and clients need it")));
       if (own != null) {
         if (!isValidFor(leaf(own), port.hostOf(target))) {
           checks.add(
@@ -49,7 +59,7 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
                   file + " has expired, or is not for " + port.hostOf(target),
                   "replace it"));
         }
-      } else if (issuerOf(model).isEmpty()) {
+      } else if (issuer.isEmpty()) {
         checks.add(
             PreflightCheck.problem(
                 "certificates",
@@ -93,7 +103,7 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
                             "put it back, and resume the migration"));
         Issuer.Request request =
             new Issuer.Request(model, commonName(model, isUser), namesFor(port, model));
-        Issuer.Identity identity = hosts.ask(issuer, host -> host.issue(request));
+        Issuer.Identity identity = hosts.ask(issuer, host -> host.issue(old.cluster(), request));
         files.put(port.certificate(), encoded(identity.certificate()));
         files.put(port.key(), encoded(identity.key()));
       }
@@ -103,7 +113,7 @@ record MemberFiles(Hosts hosts, OldMachines old, Layout.Target target, NewMember
 
   private Optional<String> issuerOf(String model) throws IOException, InterruptedException {
     for (String name : old.members().keySet()) {
-      if (hosts.ask(name, host -> host.canIssueLike(model))) {
+      if (hosts.ask(name, host -> host.canIssueLike(old.cluster(), model))) {
         return Optional.of(name);
       }
     }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 
 /** Names what an old member has and a new one does not get. Stateless. */
 final class Omissions {
+  private static final String OPEN_FILES = "LimitNOFILE";
   private static final String ADD_SETTING =
       "after the migration, set it in /etc/etcd/member.env, and restart one member at a time";
 
@@ -24,12 +25,7 @@ final class Omissions {
   static List<PreflightCheck> of(
       OldMember.Facts old, Layout.Target target, Map<String, String> unitOptions) {
     List<PreflightCheck> warnings = new ArrayList<>();
-    if (old.repairsItself()) {
-      warnings.add(
-          warning(
-              "automatic repair",
-              "after the migration, run on each new machine: sudo lodestone init --auto-repair"));
-    }
+
     for (String flag : MemberSettings.localFiles(old.settings())) {
       warnings.add(
           warning(
@@ -58,6 +54,10 @@ final class Omissions {
     }
     Map<String, String> lost = new TreeMap<>(old.unitOptions());
     lost.entrySet().removeAll(unitOptions.entrySet());
+    if (number(lost, OPEN_FILES) <= number(unitOptions, OPEN_FILES)
+        && unitOptions.containsKey(OPEN_FILES)) {
+      lost.remove(OPEN_FILES);
+    }
     if (!lost.isEmpty()) {
       warnings.add(
           warning(
@@ -65,5 +65,11 @@ final class Omissions {
               "if you need it, run on each new machine: sudo systemctl edit etcd"));
     }
     return warnings;
+  }
+
+  /** Anything but a number, such as {@code infinity}, counts as the largest. */
+  private static long number(Map<String, String> options, String name) {
+    String value = options.getOrDefault(name, "0");
+    return value.matches("\\d{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE;
   }
 }

@@ -1,10 +1,14 @@
 package io.lodestone.relocation;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthUserListRequest;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.MachineChange.Kind;
@@ -13,22 +17,21 @@ import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.RemainingClients.Connections;
 import io.lodestone.relocation.host.ApiServerPod;
 import io.lodestone.relocation.host.Host;
-import io.lodestone.relocation.host.NewMember;
 import io.lodestone.restore.machine.KubeadmConfig;
+import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.UnreachableHostsException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Changes the machines of a migration from kubeadm's stacked etcd or from systemd units. A change
- * names a new machine by its member, and an old one by its host. Thread-safe.
+ * Changes the machines of a migration through {@link Hosts}. A change names a new machine by its
+ * member, and an old one by its host. Thread-safe.
  */
 public final class SshMachines implements Machines {
+  private static final JsonMapper JSON = JsonMappers.plain();
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
   /** A load balancer takes some seconds to notice that the only other API server is back. */
@@ -36,10 +39,18 @@ public final class SshMachines implements Machines {
 
   private final Layout layout;
   private final Hosts hosts;
+  private final Agents agents;
+  private final Scheduler scheduler;
 
-  public SshMachines(Layout layout, Hosts hosts) {
+  /** Assumed until the machines were asked, since an undo must not wait for a dead one. */
+  private volatile int apiServers;
+
+  public SshMachines(Layout layout, Hosts hosts, Scheduler scheduler) {
     this.layout = layout;
     this.hosts = hosts;
+    this.agents = new Agents(layout, hosts);
+    this.scheduler = scheduler;
+    this.apiServers = layout.oldHosts().size();
   }
 
   @Override
@@ -51,26 +62,30 @@ public final class SshMachines implements Machines {
   public List<MachineChange> plan() throws IOException, InterruptedException {
     OldMachines old = OldMachines.survey(layout, hosts);
     List<String> added = layout.targets().stream().map(Layout.Target::name).toList();
-    List<MachineChange> changes = new ArrayList<>();
-    for (Kind kind : Kind.values()) {
-      List<String> machines =
-          switch (kind) {
-            case START_MEMBER -> added;
-            case START_AGENT -> old.agents().isEmpty() ? List.of() : added;
-            case MOVE_API_SERVER -> old.controlPlanes();
-            case MOVE_AGENT -> old.agents();
-            case UPDATE_KUBEADM_CONFIG -> old.controlPlanes().stream().limit(1).toList();
-            case RETIRE_MEMBER -> layout.oldHosts();
-          };
-      machines.forEach(machine -> changes.add(new MachineChange(kind, machine)));
-    }
-    return changes;
+    List<String> withAgent = old.agents(hosts);
+    ListMultimap<Kind, String> changes = LinkedListMultimap.create();
+    changes.putAll(Kind.DISABLE_REPAIR, old.withRepair());
+    changes.putAll(Kind.START_MEMBER, added);
+    changes.putAll(Kind.START_AGENT, withAgent.isEmpty() ? List.of() : added);
+    changes.putAll(Kind.MOVE_API_SERVER, old.controlPlanes());
+    changes.putAll(Kind.MOVE_AGENT, withAgent);
+    old.kubeadmHost().ifPresent(host -> changes.put(Kind.UPDATE_KUBEADM_CONFIG, host));
+    changes.putAll(Kind.RETIRE_MEMBER, old.members().keySet());
+    changes.putAll(Kind.WRITE_FINAL_MEMBERS, layout.newCluster() ? List.of() : added);
+    changes.putAll(
+        Kind.ENABLE_REPAIR, withAgent.isEmpty() || old.withRepair().isEmpty() ? List.of() : added);
+    return changes.entries().stream()
+        .map(one -> new MachineChange(one.getKey(), one.getValue()))
+        .toList();
   }
 
   private String hostOf(MachineChange change) {
-    return change.kind() == Kind.START_MEMBER || change.kind() == Kind.START_AGENT
-        ? layout.target(change.member()).host()
-        : change.member();
+    return switch (change.kind()) {
+      case START_MEMBER, START_AGENT, WRITE_FINAL_MEMBERS, ENABLE_REPAIR ->
+          layout.target(change.member()).host();
+      case DISABLE_REPAIR, MOVE_API_SERVER, MOVE_AGENT, UPDATE_KUBEADM_CONFIG, RETIRE_MEMBER ->
+          change.member();
+    };
   }
 
   /**
@@ -82,18 +97,17 @@ public final class SshMachines implements Machines {
     return switch (change.kind()) {
       case START_MEMBER -> {
         hosts.run(name, host -> host.requireVacant(change.member()));
-        yield JsonMappers.plain().writeValueAsString(hosts.ask(name, Host::newMachine).state());
+        yield JSON.writeValueAsString(hosts.ask(name, Host::newMachine).state());
       }
       case START_AGENT -> {
-        String bundle = exportAgent();
-        hosts.run(name, host -> host.requireRoomForAgent(bundle));
+        agents.requireRoom(name);
         yield "";
       }
-      case MOVE_API_SERVER ->
-          JsonMappers.plain().writeValueAsString(hosts.ask(name, Host::apiServerFlags));
-      case MOVE_AGENT -> hosts.ask(name, host -> host.agentSource(layout.allEndpoints()));
+      case MOVE_API_SERVER -> JSON.writeValueAsString(hosts.ask(name, Host::apiServerFlags));
+      case MOVE_AGENT -> agents.stateBeforeMove(name);
       case UPDATE_KUBEADM_CONFIG -> hosts.ask(name, Host::kubeadmEtcd);
-      case RETIRE_MEMBER -> "";
+      case DISABLE_REPAIR -> hosts.ask(name, host -> host.backupForRepair(layout.oldCluster()));
+      case RETIRE_MEMBER, WRITE_FINAL_MEMBERS, ENABLE_REPAIR -> "";
     };
   }
 
@@ -103,13 +117,9 @@ public final class SshMachines implements Machines {
     String name = hostOf(change);
     switch (change.kind()) {
       case START_MEMBER -> startMember(layout.target(change.member()), variables);
-      case START_AGENT -> {
-        String bundle = exportAgent();
-        hosts.run(name, host -> host.installAgent(bundle, layout.newEndpoints()));
-      }
+      case START_AGENT -> agents.start(name);
       case MOVE_API_SERVER -> moveApiServer(name);
-      case MOVE_AGENT ->
-          hosts.run(name, host -> host.moveAgent(layout.allEndpoints(), layout.newEndpoints()));
+      case MOVE_AGENT -> agents.move(name);
       case UPDATE_KUBEADM_CONFIG -> {
         String section = KubeadmConfig.external(movedApiServerFlags(name));
         hosts.run(name, host -> host.setKubeadmEtcd(section));
@@ -119,10 +129,20 @@ public final class SshMachines implements Machines {
               name,
               host ->
                   host.retire(
-                      layout.allEndpoints(),
+                      layout.oldCluster(),
                       layout.targets().stream()
                           .map(target -> target.peerUrl().toString())
                           .toList()));
+      case DISABLE_REPAIR -> hosts.run(name, host -> host.disableRepair(layout.oldCluster()));
+      case WRITE_FINAL_MEMBERS ->
+          hosts.run(
+              name, host -> host.setInitialCluster(String.join(",", layout.initialCluster())));
+      case ENABLE_REPAIR ->
+          hosts.run(
+              name,
+              host ->
+                  host.enableRepair(
+                      layout.newMembers(), host.backupForRepair(layout.newMembers())));
     }
   }
 
@@ -140,7 +160,7 @@ public final class SshMachines implements Machines {
   @Override
   public boolean isUnreachable(MachineChange change) throws IOException, InterruptedException {
     try {
-      hosts.run(hostOf(change), Host::connections);
+      hosts.run(hostOf(change), Host::addresses);
       return false;
     } catch (UnreachableHostsException e) {
       return true;
@@ -153,29 +173,26 @@ public final class SshMachines implements Machines {
     Map<String, String> files =
         new MemberFiles(hosts, old, target, hosts.ask(target.host(), Host::newMachine))
             .issue(this::hasUser);
-    hosts.run(
-        target.host(),
-        host -> {
-          Map<String, String> variables =
-              MemberSettings.asVariables(
-                  host.upgrade(MemberSettings.derive(old.model().settings(), target)).settings());
-          variables.putAll(joining);
-          host.startMember(target.name(), variables, files);
-        });
-  }
-
-  private String exportAgent() throws IOException, InterruptedException {
-    for (String name : layout.oldHosts()) {
-      if (hosts.ask(name, host -> host.hasAgent(layout.allEndpoints()))) {
-        return hosts.ask(name, host -> host.exportAgent(layout.allEndpoints()));
-      }
+    Map<String, String> settings = MemberSettings.derive(old.model().settings(), target);
+    if (layout.newCluster()) {
+      settings.putAll(MemberSettings.LEASE_CHECKPOINTS);
+      settings.put("initial-cluster", String.join(",", layout.initialCluster()));
+      settings.put("initial-cluster-state", "existing"); // It must never start without its data.
     }
-    throw new LodestoneException(
-        "no old machine has a backup agent any more", "set it up again, and resume the migration");
+    Map<String, String> variables =
+        MemberSettings.asVariables(
+            hosts.ask(target.host(), host -> host.upgrade(settings)).settings());
+    variables.putAll(joining);
+    hosts.run(target.host(), host -> host.installMember(target.name(), variables, files));
+    if (!layout.newCluster()) {
+      hosts.run(target.host(), Host::startMember);
+    }
   }
 
   private void moveApiServer(String name) throws IOException, InterruptedException {
-    for (String other : OldMachines.survey(layout, hosts).controlPlanes()) {
+    List<String> controlPlanes = OldMachines.survey(layout, hosts).controlPlanes();
+    apiServers = controlPlanes.size();
+    for (String other : controlPlanes) {
       if (!other.equals(name)) {
         hosts.run(other, host -> host.awaitApiServer(READY_TIMEOUT));
       }
@@ -185,8 +202,8 @@ public final class SshMachines implements Machines {
   }
 
   private void awaitBalancer(int lostMachines) throws InterruptedException {
-    if (layout.oldHosts().size() - lostMachines == 2) {
-      TimeUnit.SECONDS.sleep(BALANCER_DELAY.toSeconds());
+    if (apiServers - lostMachines == 2) {
+      scheduler.sleep(BALANCER_DELAY);
     }
   }
 
@@ -199,17 +216,20 @@ public final class SshMachines implements Machines {
               name,
               host ->
                   host.removeMember(
-                      change.member(),
-                      JsonMappers.plain().readValue(before, NewMember.State.class)));
+                      change.member(), JSON.readValue(before, MemberInstaller.State.class)));
       case START_AGENT -> hosts.run(name, Host::uninstallAgent);
       case MOVE_API_SERVER -> {
-        Map<String, String> flags = JsonMappers.plain().readValue(before, new TypeReference<>() {});
+        Map<String, String> flags = JSON.readValue(before, new TypeReference<>() {});
         hosts.run(name, host -> host.restoreApiServer(flags));
         awaitBalancer(/* lostMachines= */ 0);
       }
-      case MOVE_AGENT -> hosts.run(name, host -> host.restoreAgent(layout.allEndpoints(), before));
+      case MOVE_AGENT -> agents.restore(name, before);
       case UPDATE_KUBEADM_CONFIG -> hosts.run(name, host -> host.setKubeadmEtcd(before));
-      case RETIRE_MEMBER -> throw new IllegalArgumentException("a removed member cannot come back");
+      case DISABLE_REPAIR ->
+          hosts.run(name, host -> host.enableRepair(layout.oldCluster(), before));
+      case ENABLE_REPAIR -> hosts.run(name, host -> host.disableRepair(layout.newMembers()));
+      case RETIRE_MEMBER, WRITE_FINAL_MEMBERS ->
+          throw new IllegalArgumentException("a removed member cannot come back");
     }
   }
 
@@ -252,8 +272,7 @@ public final class SshMachines implements Machines {
       throws IOException, InterruptedException {
     Connections seen = connections(ofOldMembers, Instant.now());
     if (seen.error().isPresent()) {
-      throw new LodestoneException(
-          seen.error().get(), "check that ssh reaches every machine, and that each has iproute2");
+      throw new LodestoneException(seen.error().get(), "check that ssh reaches every machine");
     }
     return seen.programs();
   }

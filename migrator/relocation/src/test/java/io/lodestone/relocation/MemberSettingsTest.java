@@ -58,4 +58,14 @@ final class MemberSettingsTest {
     assertThatThrownBy(() -> new Layout.Target("new1", "../default", url, url))
         .isInstanceOf(InvalidConfigException.class);
   }
+
+  @Test
+  void leavesOutVariablesOfStartScripts() {
+    assertThat(
+            MemberSettings.derive(
+                Map.of("root-password", "secret", "base-dir", "/opt", "enable-v2", "true"),
+                at("new1")))
+        .containsKey("enable-v2")
+        .doesNotContainKeys("root-password", "base-dir");
+  }
 }

@@ -3,6 +3,7 @@ package io.lodestone.relocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.relocation.host.ClusterRef;
 import io.lodestone.relocation.host.ThisMachine;
 import io.lodestone.restore.machine.Machine;
 import java.net.URI;
@@ -34,7 +35,10 @@ final class OmissionsTest {
 
   private List<PreflightCheck> omissions() throws Exception {
     return Omissions.of(
-        new ThisMachine(new Machine(root, "old1", Optional.empty())).oldMember(),
+        new ThisMachine(new Machine(root, "old1", Optional.empty()))
+            .oldMachine(new ClusterRef(List.of(), Optional.empty()))
+            .member()
+            .orElseThrow(),
         new Layout.Target(
             "new1", "new1", URI.create("https://new1:2380"), URI.create("https://new1:2379")),
         Map.of("LimitNOFILE", "65536"));
@@ -46,11 +50,11 @@ final class OmissionsTest {
   }
 
   @Test
-  void givesCommandForAutomaticRepair() throws Exception {
-    Files.createFile(dropIns.resolveSibling("lodestone-repair-etcd.service"));
-    Files.writeString(dropIns.resolve("lodestone-repair.conf"), "[Service]\nRestartSec=5\n");
-
-    assertThat(omissions()).singleElement().asString().contains("lodestone init --auto-repair");
+  void ignoresWhatNewUnitCovers() throws Exception {
+    Files.writeString(
+        dropIns.resolve("installer.conf"),
+        "[Service]\nUser=root\nRestart=always\nLimitNOFILE=\nLimitNOFILE=40000\nEnvironment=ETCD_DATA_DIR=/data ETCD_WAL_DIR=/data/wal\n");
+    assertThat(omissions()).isEmpty();
   }
 
   @Test

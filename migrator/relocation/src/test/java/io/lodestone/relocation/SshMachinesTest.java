@@ -2,19 +2,19 @@ package io.lodestone.relocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lodestone.client.ClientOptions;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.RemainingClients.Connections;
-import io.lodestone.restore.machine.Machine;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,8 @@ final class SshMachinesTest {
       """
       while read -r call; do
         echo "$call" >>"$1"
-        echo 'lodestone-migrate/1 {"failure":null,"result":[{"local":"127.0.0.2:2379","remote":"127.0.0.9:40000","program":"etcd","managed":true}]}'
+        case $call in *addresses*) echo 'lodestone-migrate/2 {"failure":null,"result":[]}' && continue ;; esac
+        echo 'lodestone-migrate/2 {"failure":null,"result":[{"local":"127.0.0.2:2379","remote":"127.0.0.9:40000","program":"etcd","managed":true}]}'
       done
       """;
 
@@ -50,8 +51,7 @@ final class SshMachinesTest {
 
   @Test
   void listsClientsOfMachinesThatAnswerAndNamesTheOthers() throws Exception {
-    assumeTrue(
-        Machine.local().run("sh", "-c", "command -v ss").output().contains("ss"), "needs iproute2");
+
     try (SshMachines machines = machines()) {
       Connections seen = machines.connections(/* ofOldMembers= */ false, Instant.EPOCH);
 
@@ -61,8 +61,20 @@ final class SshMachinesTest {
     }
   }
 
+  @Test
+  void undoesStartThatEarlierBuildHasJournaled() throws Exception {
+    try (SshMachines machines = machines()) {
+      machines.undo(
+          new MachineChange(Kind.START_MEMBER, "new"),
+          "{\"enabled\":true,\"active\":true,\"files\":[]}");
+    }
+    assertThat(folder.resolve("new"))
+        .content()
+        .contains("removeMember", "\"lacksService\":false", "\"lacksUser\":false");
+  }
+
   private SshMachines machines() {
-    Hosts.Ssh ssh =
+    SshHosts.Ssh ssh =
         host ->
             List.of(
                 "sh",
@@ -74,8 +86,11 @@ final class SshMachinesTest {
         new Layout(
             ClientOptions.of("127.0.0.1:2379"),
             List.of("dead-old", "old"),
-            List.of(target("dead-new"), target("new"))),
-        new Hosts(ssh, Duration.ofMinutes(1)));
+            List.of(target("dead-new"), target("new")),
+            Optional.empty(),
+            /* newCluster= */ false),
+        new SshHosts(ssh, Duration.ofMinutes(1)),
+        Scheduler.system());
   }
 
   private static Layout.Target target(String name) {

@@ -1,6 +1,7 @@
 package io.lodestone.migrate.control;
 
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.MigrationMethod;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.clients.HookRunner;
 import io.lodestone.migrate.cluster.Cluster;
@@ -26,7 +27,9 @@ public final class EtcdBackend implements Backend {
   private EtcdBackend(
       MigrationOptions options, HookRunner hooks, EtcdConnection from, EtcdConnection to) {
     this.sourceConnection = from;
-    this.sharedWithNewMembers = options.strategy().machines().isPresent();
+    this.sharedWithNewMembers =
+        options.strategy().machines().isPresent()
+            && options.strategy().method() == MigrationMethod.BY_MEMBERS;
     this.destinationConnection = to;
     this.source = new RemoteCluster(from, PeerFiles.ofSource(options));
     this.destination = new RemoteCluster(to, PeerFiles.ofDestination(options));

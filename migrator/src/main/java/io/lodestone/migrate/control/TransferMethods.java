@@ -9,6 +9,7 @@ import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.lateseed.LateSeed;
 import io.lodestone.migrate.members.MemberReplacement;
 import io.lodestone.migrate.members.MemberReplacementChecks;
+import io.lodestone.migrate.members.NewClusterMachines;
 import io.lodestone.migrate.plan.Preflight;
 import io.lodestone.migrate.replay.ApiReplay;
 import io.lodestone.migrate.run.MigrationContext;
@@ -39,7 +40,7 @@ public final class TransferMethods {
     try (notice) {
       return switch (options.strategy().method()) {
         case BY_MEMBERS -> MemberReplacementChecks.plan(options);
-        case BY_API, BY_LOG -> Preflight.check(options);
+        case BY_API, BY_LOG -> NewClusterMachines.plan(options, Preflight.check(options));
       };
     }
   }

@@ -14,6 +14,7 @@ import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.leases.LeaseGuard;
+import io.lodestone.migrate.members.NewClusterMachines;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.rollback.DataPath;
 import io.lodestone.migrate.rollback.Rollback;
@@ -47,6 +48,7 @@ public final class ClusterTransition implements Transition, Closeable {
   private final DataPath data;
   private final Closeable following;
   private final LateComparison comparison;
+  private final NewClusterMachines machines;
 
   /** Made on first use, since an abort needs none of it. */
   private Optional<Parts> parts = Optional.empty();
@@ -76,6 +78,11 @@ public final class ClusterTransition implements Transition, Closeable {
     this.data = data;
     this.following = following;
     this.comparison = new LateComparison(run, data);
+    this.machines = new NewClusterMachines(run);
+  }
+
+  NewClusterMachines machines() {
+    return machines;
   }
 
   /** Starts the threads, which then idle. On a busy machine, writers would wait for that. */
@@ -277,9 +284,9 @@ public final class ClusterTransition implements Transition, Closeable {
         .log("a rollback was interrupted; the destination takes writes again until you repeat it");
   }
 
-  /** Only checks that the destination takes writes. It may be full, for example. */
+  /** First checks that the destination takes writes. It may be full, for example. */
   @Override
-  public void detachSource(boolean forced) throws InterruptedException {
+  public void detachSource(boolean forced) throws IOException, InterruptedException {
     if (forced && !run.options().strategy().retiresSource()) {
       return;
     }
@@ -289,6 +296,7 @@ public final class ClusterTransition implements Transition, Closeable {
           "the destination has a " + alarms.iterator().next() + " alarm and refuses writes",
           "fix the cause, run etcdctl alarm disarm there, and try again");
     }
+    machines.retireSource(forced);
   }
 
   @Override
@@ -315,7 +323,10 @@ public final class ClusterTransition implements Transition, Closeable {
           .addKeyValue("reason", e.getMessage())
           .log("finishing anyway; revoke those leases when their clients end");
     }
-    if (!tracker.stage().awaitsReturn()) {
+    if (tracker.stage().awaitsReturn()) {
+      machines.undo();
+    } else {
+      machines.complete();
       parts().status().refresh(Phase.DONE);
     }
   }
@@ -359,7 +370,7 @@ public final class ClusterTransition implements Transition, Closeable {
   public void close() throws IOException {
     comparison.close();
     parts.map(Parts::guard).ifPresent(LeaseGuard::close);
-    try {
+    try (machines) {
       closeRecording();
     } finally {
       closeKeeper();

@@ -38,6 +38,7 @@ public abstract class FollowingMethod extends NewClusterMethod {
     boolean resumed = migration.journal().state().seeded().isPresent();
     Optional<RevisionStream> afterBase = resumed ? Optional.empty() : Optional.of(writeBase());
     long seeded = migration.journal().state().seeded().orElseThrow();
+    transition.machines().prepare();
     tracker.waitFor("the destination to answer");
     RunningDestination started = startDestination();
     transition.adopt(started::close);

@@ -45,9 +45,11 @@ public abstract class NewClusterMethod implements TransferMethod {
     return transition;
   }
 
-  /** Does nothing, since the source was only read. */
+  /** Only puts the machines back, since the source was only read. */
   @Override
-  public final void abort() {}
+  public final void abort() throws IOException, InterruptedException {
+    transition.machines().undo();
+  }
 
   /** Opens the source's stream at a new snapshot. */
   protected final RevisionStream openAtBase(RevisionSource changes)
@@ -64,6 +66,7 @@ public abstract class NewClusterMethod implements TransferMethod {
     tracker.enter(Phase.PREFLIGHT);
     tracker.checkRequests();
     tracker.require(new Preflight(source, destination, options, forging).run());
+    transition.machines().recordPlan();
   }
 
   protected final void startMembers() throws IOException, InterruptedException {

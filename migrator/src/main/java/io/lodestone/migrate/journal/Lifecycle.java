@@ -106,6 +106,13 @@ public final class Lifecycle {
           .put(FINISHING, Step.RETIRE_MACHINE, FINISHING)
           .put(ABORTING, Step.RESTORE_MACHINE, ABORTING)
           .put(REMOVING_NEW_MEMBERS, Step.RESTORE_MACHINE, REMOVING_NEW_MEMBERS)
+          // The same for a new cluster. Nothing is changed while writers wait.
+          .put(PREPARING, Step.PREPARE_MACHINE, PREPARING)
+          .put(PREPARING, Step.SWITCH_MACHINE, PREPARING)
+          .put(PREPARING, Step.RESTORE_MACHINE, ABORTING)
+          .put(SWITCHED, Step.PREPARE_MACHINE, SWITCHED)
+          .put(SWITCHED, Step.RETIRE_MACHINE, SWITCHED)
+          .put(RETURNED, Step.RESTORE_MACHINE, RETURNED)
           .buildOrThrow();
 
   private Lifecycle() {}
@@ -191,9 +198,9 @@ public final class Lifecycle {
 
   private static Step stepFor(MachineChange.Kind change) {
     return switch (change) {
-      case START_MEMBER, START_AGENT -> Step.PREPARE_MACHINE;
+      case DISABLE_REPAIR, START_MEMBER, START_AGENT -> Step.PREPARE_MACHINE;
       case MOVE_API_SERVER, MOVE_AGENT, UPDATE_KUBEADM_CONFIG -> Step.SWITCH_MACHINE;
-      case RETIRE_MEMBER -> Step.RETIRE_MACHINE;
+      case RETIRE_MEMBER, WRITE_FINAL_MEMBERS, ENABLE_REPAIR -> Step.RETIRE_MACHINE;
     };
   }
 

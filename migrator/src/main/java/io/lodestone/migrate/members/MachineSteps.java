@@ -57,7 +57,11 @@ final class MachineSteps implements AutoCloseable {
     this.machines = run.options().strategy().machines();
     this.tracker = run.tracker();
     boolean planned = history().plan().isPresent();
-    if ((planned || tracker.position().sameCluster()) && planned != machines.isPresent()) {
+    boolean begun =
+        tracker.position().sameCluster()
+            || tracker.journal().state().seeded().isPresent()
+            || !tracker.stage().isBeforeCutover();
+    if ((planned || begun) && planned != machines.isPresent()) {
       throw new LodestoneException(
           "the migration in "
               + run.options().directory()
@@ -102,10 +106,18 @@ final class MachineSteps implements AutoCloseable {
     }
   }
 
-  void startAgents() throws IOException, InterruptedException {
-    for (MachineChange change : pending(Set.of(Kind.START_AGENT))) {
+  /** Makes the planned changes of one kind before the cutover. */
+  void prepare(Kind kind) throws IOException, InterruptedException {
+    for (MachineChange change : pending(Set.of(kind))) {
       tracker.checkRequests();
       apply(change, Map.of());
+    }
+  }
+
+  /** Makes the planned changes of one kind after the cutover. Only force skips one that fails. */
+  void require(Kind kind, boolean forced) throws IOException, InterruptedException {
+    for (MachineChange change : pending(Set.of(kind))) {
+      runRequired(change, () -> apply(change, Map.of()), forced);
     }
   }
 
@@ -118,7 +130,10 @@ final class MachineSteps implements AutoCloseable {
     }
   }
 
-  /** Moves the skipped API servers whose machines are back. Returns the machines of the others. */
+  /**
+   * Moves the skipped API servers whose machines are back. Returns the others' machines that have
+   * an old member.
+   */
   List<String> retrySkippedMoves() throws IOException, InterruptedException {
     return retryIfReachable(
         pending(Set.of(Kind.MOVE_API_SERVER)), change -> () -> applyByForce(change));
@@ -139,7 +154,11 @@ final class MachineSteps implements AutoCloseable {
       if (!isUnreachable(change) || !history().endsWith(change, Event.SKIPPED_MACHINE)) {
         runOrSkip(change, step.apply(change));
       }
-      if (history().endsWith(change, Event.SKIPPED_MACHINE)) {
+      if (history().endsWith(change, Event.SKIPPED_MACHINE)
+          && history()
+              .plan()
+              .orElseThrow()
+              .contains(new MachineChange(Kind.RETIRE_MEMBER, change.member()))) {
         unreachable.add(change.member());
       }
     }
@@ -174,6 +193,9 @@ final class MachineSteps implements AutoCloseable {
           "finish by force, and do what the report lists as left to do; or roll back");
     }
     machines.orElseThrow().verify(history().plan().orElseThrow());
+    if (!tracker.position().sameCluster()) {
+      return; // Behind a fence, only renewals of leases delay the end.
+    }
     List<String> connected = machines.orElseThrow().connectedClients(/* ofOldMembers= */ true);
     if (!connected.isEmpty()) {
       throw new LodestoneException(
@@ -182,26 +204,27 @@ final class MachineSteps implements AutoCloseable {
     }
   }
 
-  void retireOldMembers() throws IOException, InterruptedException {
-    for (MachineChange change : pending(Set.of(Kind.RETIRE_MEMBER))) {
+  /** Makes the planned changes of these kinds, and skips those that keep failing. */
+  void complete(Kind... kinds) throws IOException, InterruptedException {
+    for (MachineChange change : pending(Set.of(kinds))) {
       runOrSkip(change, () -> apply(change, Map.of()));
     }
   }
 
-  /** Undoes all but the members' starts. Unless forced, no API server then needs a new member. */
+  /** Undoes what uses the new members. Unless forced, no API server then needs a new member. */
   void releaseNewMembers(boolean forced) throws IOException, InterruptedException {
     List<MachineChange> postponed = new ArrayList<>();
     for (MachineChange change : history().toUndo()) {
       switch (change.kind()) {
         case MOVE_API_SERVER -> runRequired(change, () -> undo(change), forced);
-        case MOVE_AGENT, START_AGENT -> runOrSkip(change, () -> undo(change));
+        case MOVE_AGENT, START_AGENT, ENABLE_REPAIR -> runOrSkip(change, () -> undo(change));
         case UPDATE_KUBEADM_CONFIG -> {
           // This needs an API server, and none may work until it is moved back.
           if (attempt(() -> undo(change)).isPresent()) {
             postponed.add(change);
           }
         }
-        case START_MEMBER, RETIRE_MEMBER -> {}
+        case DISABLE_REPAIR, START_MEMBER, RETIRE_MEMBER, WRITE_FINAL_MEMBERS -> {}
       }
     }
     for (MachineChange change : postponed) {
@@ -209,10 +232,13 @@ final class MachineSteps implements AutoCloseable {
     }
   }
 
-  /** Call it once the new members have left the cluster. */
+  /**
+   * Also turns the old members' repair on again. Call it once the new members have left the
+   * cluster.
+   */
   void stopNewMembers() throws IOException, InterruptedException {
     for (MachineChange change : history().toUndo()) {
-      if (change.kind() == Kind.START_MEMBER) {
+      if (change.kind() == Kind.START_MEMBER || change.kind() == Kind.DISABLE_REPAIR) {
         runOrSkip(change, () -> undo(change));
       }
     }
@@ -343,6 +369,9 @@ final class MachineSteps implements AutoCloseable {
       case MOVE_AGENT -> "point the backup agent on " + member + " at the new members";
       case UPDATE_KUBEADM_CONFIG -> "enter the new members in kubeadm-config";
       case RETIRE_MEMBER -> "stop and disable the old member " + member;
+      case DISABLE_REPAIR -> "turn automatic repair off on " + member;
+      case WRITE_FINAL_MEMBERS -> "take the old members out of ETCD_INITIAL_CLUSTER on " + member;
+      case ENABLE_REPAIR -> "turn automatic repair on for " + member;
     };
   }
 
@@ -354,7 +383,10 @@ final class MachineSteps implements AutoCloseable {
       case MOVE_API_SERVER -> "point the API server on " + member + " back at the old members";
       case MOVE_AGENT -> "point the backup agent on " + member + " back at the old members";
       case UPDATE_KUBEADM_CONFIG -> "restore the etcd section of kubeadm-config";
-      case RETIRE_MEMBER -> throw new IllegalArgumentException("a retirement cannot be undone");
+      case DISABLE_REPAIR -> "turn automatic repair on again on " + member;
+      case ENABLE_REPAIR -> "turn automatic repair off for " + member;
+      case RETIRE_MEMBER, WRITE_FINAL_MEMBERS ->
+          throw new IllegalArgumentException(change + " cannot be undone");
     };
   }
 

@@ -8,6 +8,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.PreflightCheck;
@@ -105,11 +106,12 @@ public final class MemberReplacement implements TransferMethod, Transition {
               .collect(Collectors.joining(","));
       tracker.recordIntent(Event.REPLACING_MEMBERS, Map.of("members", ids));
     }
+    machines.prepare(Kind.DISABLE_REPAIR);
     List<MemberSpec> specs = options.strategy().newMembers();
     for (int i = 0; i < specs.size(); i++) {
       join(members, specs.get(i), options.destination().endpoints().get(i));
     }
-    machines.startAgents();
+    machines.prepare(Kind.START_AGENT);
   }
 
   private void join(Membership members, MemberSpec spec, Endpoint endpoint)
@@ -395,7 +397,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
     tracker.commitTo(Phase.REMOVE_MEMBERS, Map.of());
     stopWatching();
     members.remove(oldMembers(), needed);
-    machines.retireOldMembers();
+    machines.complete(Kind.RETIRE_MEMBER, Kind.WRITE_FINAL_MEMBERS, Kind.ENABLE_REPAIR);
   }
 
   /** Does nothing, since every renewal has reached the one cluster. */

@@ -1,5 +1,6 @@
 package io.lodestone.migrate.members;
 
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Checks whether the members of a cluster can be replaced. Changes nothing. */
@@ -54,6 +56,7 @@ public final class MemberReplacementChecks {
       List<Member> members = source.memberList();
       oldMembers(source, members);
       newMembers(destination, members);
+      redundancy(members.size(), options.strategy().newMembers().size()).ifPresent(checks::add);
       checks.addAll(TlsChecks.ofBothSides(options));
       if (options
           .strategy()
@@ -166,6 +169,23 @@ public final class MemberReplacementChecks {
                   "provide a command that starts it")
               .remediedBy(MigrationRemedy.START_COMMAND));
     }
+  }
+
+  /** Warns if the new members survive fewer failures than the old ones. */
+  static Optional<PreflightCheck> redundancy(int oldVoters, int newVoters) {
+    int spare = (newVoters - 1) / 2;
+    return spare >= (oldVoters - 1) / 2
+        ? Optional.empty()
+        : Optional.of(
+            PreflightCheck.warning(
+                "redundancy",
+                "the cluster goes from "
+                    + oldVoters
+                    + " voters to "
+                    + newVoters
+                    + ", and then stops when it loses "
+                    + Quantities.count(spare + 1L, "member"),
+                "name " + oldVoters + " new machines, unless you accept that"));
   }
 
   static List<PreflightCheck> alarms(EtcdConnection cluster) {

@@ -11,7 +11,7 @@ import java.util.OptionalDouble;
 import java.util.function.BooleanSupplier;
 
 /** Measures the distance to a machine, even if nothing listens there yet. Stateless. */
-final class RoundTrip {
+public final class RoundTrip {
   private static final int SAMPLES = 3;
   private static final int TIMEOUT_MILLIS = 1_000;
 
@@ -29,7 +29,7 @@ final class RoundTrip {
   }
 
   /** The milliseconds until a connection is accepted or refused; empty without an answer. */
-  static OptionalDouble toPort(Endpoint port) {
+  public static OptionalDouble toPort(Endpoint port) {
     return port.socket().isPresent() ? OptionalDouble.of(0) : fastest(() -> tryConnect(port));
   }
 

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
  */
 public record EtcdVersion(int major, int minor) implements Comparable<EtcdVersion> {
   private static final Pattern PATCH_OF_3_5 = Pattern.compile("3\\.5\\.([0-9]{1,4})");
+  private static final Pattern PATCH = Pattern.compile("[0-9]+\\.[0-9]+\\.([0-9]{1,4})");
   private static final int SAFE_PATCH_OF_3_5 = 26;
   private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,4})\\.([0-9]{1,4})");
 
@@ -38,6 +39,17 @@ public record EtcdVersion(int major, int minor) implements Comparable<EtcdVersio
   public static boolean mayStoreStaleMembers(String version) {
     Matcher patch = PATCH_OF_3_5.matcher(version);
     return patch.lookingAt() && Integer.parseInt(patch.group(1)) < SAFE_PATCH_OF_3_5;
+  }
+
+  /** Whether a release such as {@code 3.5.16} is older than another, also by its third number. */
+  public static boolean isOlder(String release, String other) {
+    int order = parse(release).compareTo(parse(other));
+    return order != 0 ? order < 0 : patchOf(release) < patchOf(other);
+  }
+
+  private static int patchOf(String release) {
+    Matcher patch = PATCH.matcher(release);
+    return patch.lookingAt() ? Integer.parseInt(patch.group(1)) : 0;
   }
 
   public boolean canBeMoved() {

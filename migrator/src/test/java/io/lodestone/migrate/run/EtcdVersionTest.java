@@ -37,4 +37,11 @@ final class EtcdVersionTest {
     assertThat(EtcdVersion.parse(version).canBeMoved()).isFalse();
     assertThat(EtcdVersion.parse(version).canBeMovedTo()).isFalse();
   }
+
+  @Test
+  void ordersPatchReleasesByNumber() {
+    assertThat(EtcdVersion.isOlder("3.5.9", "3.5.30")).isTrue();
+    assertThat(EtcdVersion.isOlder("3.5.30", "3.5.30")).isFalse();
+    assertThat(EtcdVersion.isOlder("3.6.0-rc.1", "3.5.30")).isFalse();
+  }
 }

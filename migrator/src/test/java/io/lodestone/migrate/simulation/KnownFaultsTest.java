@@ -6,8 +6,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Shows that the simulation can fail. Each case puts a fault back into a copy of the real code,
@@ -93,29 +91,6 @@ final class KnownFaultsTest {
                 source("rollback/Rollback"),
                 "recordIntent(Event.FENCING_DESTINATION",
                 "recordResult(Event.FENCING_DESTINATION"));
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "two API servers are down | journal/MachineHistory | Comparator.comparing(this::isApplied) | Comparator.comparing(this::isApplied).reversed()",
-        "a machine is left HALFWAY | journal/MachineHistory | endsWith(change, Event.RESTORED_MACHINE) | !isApplied(change)",
-        "skipped without force | members/MachineSteps | if (forced) { | if (true) {",
-        "the migration does not end | members/MachineSteps | machines.orElseThrow().applyByForce(change) | machines.orElseThrow().apply(change, Map.of())",
-        "removed under its clients | members/MemberReplacement | seen.error().isPresent() | false",
-        "removed although it is needed | members/MemberReplacement | machines.verify(forced) | machines.verify(true)",
-        "the migration does not end | members/MemberReplacement | machines.releaseNewMembers(forced) | machines.releaseNewMembers(false)",
-        "the leader is removed | members/Membership | leader = leaderOutside(leaving) | leader = currentLeader()",
-        "the quorum is lost | members/Membership | requireAnswer(id); | ;"
-      })
-  void findsFaultInMemberReplacement(String violation, String file, String text, String fault)
-      throws Exception {
-    long seed =
-        code()
-            .replace(source(file), text, fault)
-            .findViolation(ReplacementScenario.class, violation);
-    System.out.println("seed " + seed + ": " + violation);
   }
 
   private EditedCode code() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class MigrationSimulationTest {
   private static final long SEED = Long.getLong("lodestone.simulation.seed", -1);
-  private static final int SEEDS = Integer.getInteger("lodestone.simulation.seeds", 1_000);
+  static final int SEEDS = Integer.getInteger("lodestone.simulation.seeds", 1_000);
 
   @RegisterExtension static final QuietLog QUIET = new QuietLog();
 
@@ -27,12 +27,7 @@ final class MigrationSimulationTest {
     run(SEEDS, new MigrationScenario());
   }
 
-  @Test
-  void keepsInvariantsWhileReplacingMembers() {
-    run(SEEDS / 5, new ReplacementScenario());
-  }
-
-  private static void run(int seeds, Consumer<Simulation> scenario) {
+  static void run(int seeds, Consumer<Simulation> scenario) {
     Excuses excuses = new Excuses();
     Seeds.run(
         Math.max(0, SEED),
@@ -53,11 +48,12 @@ final class MigrationSimulationTest {
 
   @Test
   void repeatsSeedExactly() {
+    assertRepeatable(new MigrationScenario());
+  }
+
+  static void assertRepeatable(Consumer<Simulation> scenario) {
     for (long seed = 0; seed < 20; seed++) {
-      for (Consumer<Simulation> scenario :
-          List.of(new MigrationScenario(), new ReplacementScenario())) {
-        assertThat(trace(scenario, seed)).isEqualTo(trace(scenario, seed));
-      }
+      assertThat(trace(scenario, seed)).isEqualTo(trace(scenario, seed));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.relocation.Hosts;
+import io.lodestone.relocation.SshHosts;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberReceiver;
 import io.lodestone.restore.machine.MemberRetirement;
@@ -59,7 +59,7 @@ public final class MigrateReceiveCommand implements Callable<Integer> {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     if (serve) {
-      Hosts.serve(in, command.commandLine().getOut());
+      SshHosts.serve(in, command.commandLine().getOut());
     } else if (retire) {
       MemberRetirement.retire(Machine.local(), installation, in.lines().toList());
     } else {

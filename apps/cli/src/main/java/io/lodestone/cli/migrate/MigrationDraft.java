@@ -3,8 +3,8 @@ package io.lodestone.cli.migrate;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Credentials;
-import io.lodestone.migrate.plan.LockChecks;
 import io.lodestone.migrate.plan.MethodChoice;
+import io.lodestone.migrate.plan.MigrationDefaults;
 import io.lodestone.relocation.Layout;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class MigrationDraft {
   private static final List<String> METHODS =
       List.of("by-members", "by-log", "late-seed", "to-running", "to-store-dir");
   private final CommandSpec command;
-  private final List<String> findings;
+  private final List<String> findings = new ArrayList<>();
 
   /** The values are YAML. */
   private final Map<String, String> settings = new LinkedHashMap<>();
@@ -49,7 +49,7 @@ final class MigrationDraft {
       MethodChoice choice,
       Path folder) {
     this.command = command;
-    this.findings = new ArrayList<>(choice.findings());
+
     addSource(source);
     command.commandLine().getParseResult().matchedOptionsSet().forEach(this::addGiven);
     destination.credentials().ifPresent(this::addDestinationLogin);
@@ -58,39 +58,42 @@ final class MigrationDraft {
     } else {
       addMethod(choice);
     }
-    if (Stream.of("by-members", "to-running", "to-store-dir").noneMatch(this::isOn)) {
-      settings.putIfAbsent("to-data-dir", scalar(folder.resolve("new-members")));
-    }
-    if ((isOn("by-log") || isOn("late-seed")) && isOn("to-data-dir") && !choice.fromKine()) {
-      findings.add("For the sake of locks, " + LockChecks.DESTINATION_FLAGS + ".");
-    }
-    settings.putIfAbsent("dir", scalar(folder.resolve("default.migration")));
-    settings.putIfAbsent("keep-rollback", String.valueOf(!choice.fromKine()));
+    addDefaults(MigrationDefaults.of(choice, seeding(), folder));
     suggestCommands(choice);
   }
 
   /** Drafts a migration that needs no commands, since it changes the machines itself. */
-  MigrationDraft(CommandSpec command, Layout layout, boolean kubeadm, Path folder) {
+  MigrationDraft(CommandSpec command, Layout layout, MigrationDefaults defaults) {
     this.command = command;
-    this.findings =
-        List.of(
-            (kubeadm ? "kubeadm runs this etcd." : "systemd runs this etcd.")
-                + " Its members are replaced one by one, so writers are never fenced.");
+
     addSource(layout.source());
     command.commandLine().getParseResult().matchedOptionsSet().forEach(this::addGiven);
-    settings.put("by-members", "true");
+    settings.put(layout.newCluster() ? "by-log" : "by-members", "true");
+    layout.installation().ifPresent(name -> settings.put("installation", scalar(name)));
     settings.putIfAbsent("source-hosts", list(layout.oldHosts()));
     settings.putIfAbsent("to-endpoints", list(layout.newEndpoints()));
-    settings.putIfAbsent(
-        "to-initial-cluster",
-        list(layout.targets().stream().map(one -> one.name() + "=" + one.peerUrl()).toList()));
-    settings.putIfAbsent("dir", scalar(folder.resolve("default.migration")));
-    // Only the operator knows when all other clients have the new addresses.
-    settings.putIfAbsent("keep-rollback", String.valueOf(!kubeadm));
+    settings.putIfAbsent("to-initial-cluster", list(layout.initialCluster()));
+    addDefaults(defaults);
+  }
+
+  private MigrationDefaults.Seeding seeding() {
+    if (Stream.of("by-members", "to-running", "to-store-dir").anyMatch(this::isOn)) {
+      return MigrationDefaults.Seeding.NONE;
+    }
+    return isOn("by-log") || isOn("late-seed")
+        ? MigrationDefaults.Seeding.WITH_HOLDS
+        : MigrationDefaults.Seeding.BEFORE_REPLAY;
+  }
+
+  private void addDefaults(MigrationDefaults defaults) {
+    findings.addAll(0, defaults.findings());
+    defaults.dataDirectory().ifPresent(path -> settings.putIfAbsent("to-data-dir", scalar(path)));
+    settings.putIfAbsent("dir", scalar(defaults.directory()));
+    settings.putIfAbsent("keep-rollback", String.valueOf(defaults.keepRollback()));
   }
 
   boolean changesMachines() {
-    return isOn("by-members") && isOn("hosts");
+    return isOn("hosts") && (isOn("by-members") || (isOn("by-log") && isOn("installation")));
   }
 
   /** Includes what etcdctl's variables have set, since the next shell may not have them. */

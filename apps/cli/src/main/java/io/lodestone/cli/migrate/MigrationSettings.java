@@ -8,6 +8,7 @@ import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.SettingsFileOption;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSide;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.FenceKind;
@@ -25,6 +26,7 @@ import io.lodestone.relocation.LayoutFinder;
 import io.lodestone.relocation.SshMachines;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
@@ -280,12 +282,15 @@ public final class MigrationSettings {
     strategy.applyTo(migration, members, to.tls());
     strategy.applyRetirement(migration, to);
     if (strategy.changesMachines()) {
-      // This cutover stops no writer, so it need not wait for a request.
-      migration
-          .machines(
-              new SshMachines(
-                  strategy.layout(source(), members, to.endpoints()), strategy.connect(timeout)))
-          .cutoverWhenSteady();
+      migration.machines(
+          new SshMachines(
+              strategy.layout(source(), members, to.endpoints()),
+              strategy.connect(timeout),
+              Scheduler.system()));
+      if (strategy.replacesMembers()) {
+        // This cutover stops no writer, so it need not wait for a request.
+        migration.cutoverWhenSteady();
+      }
     }
     dataDir.ifPresent(
         parent -> migration.toDataDir(parent, InitialCluster.parse(token, initialCluster)));
@@ -321,15 +326,19 @@ public final class MigrationSettings {
     ClientOptions member =
         given.hasMatchedOption("--endpoints") ? source() : source.toClientOptions(localMember());
     try (Hosts hosts = strategy.connect(timeout)) {
-      Layout layout = strategy.findLayout(member, hosts);
-      return new MigrationDraft(command, layout, LayoutFinder.isKubeadm(layout, hosts), folder);
+      LayoutFinder finder = new LayoutFinder(member, strategy.installation(), hosts);
+      Layout layout = strategy.findLayout(finder);
+      return new MigrationDraft(command, layout, finder.defaults(layout, folder));
     }
   }
 
-  private static ClientOptions localMember() throws IOException, InterruptedException {
+  private ClientOptions localMember() throws IOException, InterruptedException {
     try {
-      return LocalCluster.find(Machine.local(), Optional.empty()).member();
+      return LocalCluster.find(Machine.local(), strategy.installation()).member();
     } catch (LodestoneException e) {
+      if (e.remedies().contains(RecoveryRemedy.NAME_INSTALLATION)) {
+        throw e;
+      }
       throw new InvalidConfigException(
           e.getMessage(),
           "run this as root on a member's machine, or give --endpoints and its TLS options",
@@ -382,7 +391,9 @@ public final class MigrationSettings {
       throw misuse("--by-log and --hosts need --to-data-dir, and cannot be used with --late-seed");
     }
     if (strategy.changesMachines() && !strategy.hasSourceHosts()) {
-      throw misuse("--by-members with --hosts needs the old members' machines in --source-hosts");
+      throw misuse(
+          (strategy.replacesMembers() ? "--by-members" : "--installation")
+              + " with --hosts needs the old members' machines in --source-hosts");
     }
     if (strategy.hosts() > 0 && (startCommand.isPresent() || stopCommand.isPresent())) {
       throw misuse("--hosts cannot be used with --start-command or --stop-command");
@@ -405,6 +416,9 @@ public final class MigrationSettings {
       throw misuse(
           "--by-members needs the new members in --to-initial-cluster, and one endpoint"
               + " for each in --to-endpoints, in the same order");
+    }
+    if (strategy.changesMachines() && members != endpoints) {
+      throw misuse("--to-endpoints needs one endpoint for each member of --to-initial-cluster");
     }
     if (strategy.hosts() > 0 && strategy.hosts() != members) {
       throw misuse(

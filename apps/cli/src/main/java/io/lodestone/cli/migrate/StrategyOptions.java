@@ -2,6 +2,7 @@ package io.lodestone.cli.migrate;
 
 import com.google.common.base.Enums;
 import io.lodestone.api.BuildInfo;
+import io.lodestone.api.ShellWords;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.SshOptions;
 import io.lodestone.client.ClientOptions;
@@ -15,6 +16,7 @@ import io.lodestone.migrate.MigrationStrategy;
 import io.lodestone.relocation.Hosts;
 import io.lodestone.relocation.Layout;
 import io.lodestone.relocation.LayoutFinder;
+import io.lodestone.relocation.SshHosts;
 import io.lodestone.restore.machine.MemberDelivery;
 import io.lodestone.restore.machine.MemberRetirement;
 import io.lodestone.restore.machine.RemoteProgram;
@@ -119,6 +121,13 @@ final class StrategyOptions {
               + " over ssh; their data stays")
   private List<String> sourceHosts = List.of();
 
+  @Option(
+      names = "--installation",
+      paramLabel = "UNIT",
+      description =
+          "the old members' unit or container, if their machines have several; with --by-log and --hosts, the new members are set up with its settings")
+  private Optional<String> installation = Optional.empty();
+
   @Mixin private final SshOptions ssh = new SshOptions();
 
   /** Reads the words of {@code --hash}. */
@@ -150,7 +159,11 @@ final class StrategyOptions {
 
   /** Whether the migration itself configures the new machines, and moves what it knows. */
   boolean changesMachines() {
-    return byMembers && !hosts.isEmpty();
+    return !hosts.isEmpty() && (byMembers || (byLog && installation.isPresent()));
+  }
+
+  Optional<String> installation() {
+    return installation;
   }
 
   boolean hasSourceHosts() {
@@ -158,7 +171,7 @@ final class StrategyOptions {
   }
 
   Hosts connect(Duration timeout) {
-    return new Hosts(host -> programOn(host).command("migrate receive --serve"), timeout);
+    return new SshHosts(host -> programOn(host).command("migrate receive --serve"), timeout);
   }
 
   /** Copies this program to a machine that lacks this build. */
@@ -172,9 +185,8 @@ final class StrategyOptions {
             step -> LOG.atInfo().addKeyValue("host", host).log("copying Lodestone to /opt"));
   }
 
-  Layout findLayout(ClientOptions source, Hosts connections)
-      throws IOException, InterruptedException {
-    return LayoutFinder.find(source, sourceHosts, hosts, connections);
+  Layout findLayout(LayoutFinder finder) throws IOException, InterruptedException {
+    return finder.find(sourceHosts, hosts);
   }
 
   Layout layout(ClientOptions source, List<MemberSpec> members, List<Endpoint> endpoints) {
@@ -189,7 +201,9 @@ final class StrategyOptions {
                         members.get(i).name(),
                         URI.create(members.get(i).peerUrls().get(0)),
                         URI.create(endpoints.get(i).toString())))
-            .toList());
+            .toList(),
+        installation,
+        /* newCluster= */ !byMembers);
   }
 
   void applyRetirement(MigrationBuilder migration, ClientOptions destination) {
@@ -206,7 +220,14 @@ final class StrategyOptions {
             }
             for (String host : sourceHosts) {
               MemberRetirement.request(
-                  host, programOn(host).command("migrate receive --calls"), inUse);
+                  host,
+                  programOn(host)
+                      .command(
+                          "migrate receive --calls"
+                              + installation
+                                  .map(name -> " --installation " + ShellWords.quote(name))
+                                  .orElse("")),
+                  inUse);
             }
           });
     }

@@ -49,6 +49,7 @@ final class UnusedOptions {
     note(
         !has("--hosts") && !has("--source-hosts"),
         "without --hosts or --source-hosts",
+        "--installation",
         "--ssh",
         "--remote-command");
     return found;

@@ -186,6 +186,24 @@ public final class Issuer {
     return sign(draft, chain);
   }
 
+  /**
+   * Returns a certificate in PEM that lasts as long as its CA, with the same key, names and usages.
+   * Requires {@link #canIssueLike} it.
+   */
+  public String extend(String certificate) throws IOException {
+    PemContents chain = chain(certificate);
+    X509Certificate model = chain.certificates().get(0);
+    X509v3CertificateBuilder draft =
+        draft(
+            new Request(certificate, Optional.empty(), List.of()),
+            model.getPublicKey(),
+            authorityOf(chain).orElseThrow().getNotAfter().toInstant(),
+            List.of());
+    copyExtensions(model, draft, id -> true);
+    return sign(draft, chain)
+        + PemContents.pem(chain.certificates().subList(1, chain.certificates().size()));
+  }
+
   private static X509v3CertificateBuilder draft(
       Request request, PublicKey key, Instant expiry, List<GeneralName> otherNames)
       throws IOException {

@@ -97,7 +97,7 @@ public record Machine(Path root, String hostName, Optional<Path> preview) {
     return program(name).isPresent();
   }
 
-  private Optional<Path> program(String name) {
+  Optional<Path> program(String name) {
     return PROGRAM_FOLDERS.stream()
         .map(folder -> resolve(folder + "/" + name))
         .filter(Files::isExecutable)

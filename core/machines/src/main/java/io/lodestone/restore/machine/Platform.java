@@ -4,6 +4,7 @@ import io.lodestone.repository.files.KeptFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -55,6 +56,25 @@ public interface Platform {
   default boolean isRetired(Machine machine, Installation installation)
       throws IOException, InterruptedException {
     return false;
+  }
+
+  /** Whether the machine has a retired member that {@link #names} no longer lists. */
+  default boolean hasRetiredMember(Machine machine) {
+    return false;
+  }
+
+  /** Returns what puts a new member in the place of this unused one. Changes nothing. */
+  default MemberInstaller installer(Machine machine, MemberDescription unused) {
+    throw unused.installation().refusal(Operation.INSTALL);
+  }
+
+  /**
+   * Returns the tuning that the member gets from its service manager, by name. The values may be
+   * secret.
+   */
+  default Map<String, String> serviceOptions(Machine machine, Installation installation)
+      throws IOException {
+    return Map.of();
   }
 
   /** Returns the hook for automatic repair, without installing it. */

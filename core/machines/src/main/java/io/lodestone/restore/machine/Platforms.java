@@ -1,5 +1,7 @@
 package io.lodestone.restore.machine;
 
+import io.lodestone.api.LodestoneException;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,5 +25,25 @@ public final class Platforms {
 
   public static List<Platform> all() {
     return Stream.of(Installation.Kind.values()).map(Platforms::of).toList();
+  }
+
+  /**
+   * Returns what sets up a new member on a machine. One without any member gets a systemd unit.
+   * Fails with a hint if that is not possible.
+   */
+  public static MemberInstaller installerOn(Machine machine)
+      throws IOException, InterruptedException {
+    InstallationFinder finder = new InstallationFinder(machine);
+    List<MemberDescription> members = finder.all();
+    if (members.isEmpty() && !UnitFile.names(machine).contains(UnitInstaller.OWN_UNIT)) {
+      return UnitInstaller.onBareMachine(machine);
+    }
+    if (members.size() > 1) {
+      throw new LodestoneException(
+          machine.hostName() + " already has several members: " + members,
+          "use a machine without a member");
+    }
+    MemberDescription present = finder.describe(Optional.empty());
+    return present.installation().platform().installer(machine, present);
   }
 }

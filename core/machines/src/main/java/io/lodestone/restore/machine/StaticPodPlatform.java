@@ -142,4 +142,9 @@ final class StaticPodPlatform implements Platform {
   public List<String> programs(MemberDescription member) {
     return List.of("kubelet");
   }
+
+  @Override
+  public boolean hasRetiredMember(Machine machine) {
+    return machine.find(RETIRED_MANIFEST).isPresent() && machine.find(MANIFEST).isEmpty();
+  }
 }

@@ -82,4 +82,11 @@ public record SystemUsers(Machine machine) {
       machine.run("groupadd", "--system", "--", name).requireSuccess();
     }
   }
+
+  /** Undoes {@link #createUser}, if the user exists. */
+  void deleteUser(String name) throws IOException, InterruptedException {
+    if (hasUser(name)) {
+      machine.run("userdel", "--", name).requireSuccess();
+    }
+  }
 }

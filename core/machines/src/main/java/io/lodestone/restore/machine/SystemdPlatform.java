@@ -1,8 +1,10 @@
 package io.lodestone.restore.machine;
 
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -115,5 +117,21 @@ final class SystemdPlatform implements Platform {
   public boolean hasPackageDefaults(Installation installation) {
     return installation.peerUrls().isEmpty()
         && installation.access().endpoint().equals("http://localhost:2379");
+  }
+
+  @Override
+  public MemberInstaller installer(Machine machine, MemberDescription unused) {
+    return UnitInstaller.replacing(machine, unused);
+  }
+
+  /** Leaves out etcd's own variables, and the options that only say how the unit is started. */
+  @Override
+  public Map<String, String> serviceOptions(Machine machine, Installation installation)
+      throws IOException {
+    return Maps.filterKeys(
+        UnitFile.options(machine, installation.member().name()),
+        name ->
+            !name.matches(
+                "ETCD(CTL)?_.*|Type|NotifyAccess|User|Group|WorkingDirectory|Restart(Sec)?|TimeoutStartSec|After|Wants|WantedBy|Alias"));
   }
 }

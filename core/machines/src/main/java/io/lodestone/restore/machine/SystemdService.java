@@ -80,14 +80,6 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
     return UnitFile.read(machine, unit).map(UnitFile::command).orElse(List.of());
   }
 
-  /**
-   * Returns the unit's options and variables, whose values may be secret. Leaves out its command,
-   * its description, and what automatic repair has added.
-   */
-  public Map<String, String> options(Machine machine) throws IOException {
-    return UnitFile.options(machine, unit);
-  }
-
   /** Restarts a unit if it runs, so that it reads its changed files. */
   public static void restartIfActive(Machine machine, String unit)
       throws IOException, InterruptedException {

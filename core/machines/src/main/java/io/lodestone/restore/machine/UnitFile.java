@@ -126,7 +126,10 @@ record UnitFile(
     return settings(machine, name, files(machine, name)).get(option);
   }
 
-  /** See {@link SystemdService#options}. */
+  /**
+   * Returns a unit's options and variables, without its command, its description and automatic
+   * repair.
+   */
   static Map<String, String> options(Machine machine, String name) throws IOException {
     ListMultimap<String, String> settings =
         settings(

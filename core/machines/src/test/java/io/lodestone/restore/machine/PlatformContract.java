@@ -9,6 +9,7 @@ import io.lodestone.json.JsonMappers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -147,5 +148,62 @@ abstract class PlatformContract {
 
     assertThat(running()).hasSize(before.size() - 1).doesNotContain(member.name());
     assertThat(machine.resolve(fixture.dataDirectory() + "/member")).exists();
+    assertThat(installation.platform().hasRetiredMember(machine))
+        .isEqualTo(
+            new InstallationFinder(machine)
+                .all().stream().noneMatch(one -> one.name().equals(member.name())));
+  }
+
+  @Test
+  void installsNewMemberAndPutsMachineBackOrRefuses() throws Exception {
+    if (fixture.refused().contains(Operation.INSTALL)) {
+      assertThatThrownBy(() -> installation.platform().installer(machine, member))
+          .hasMessageContaining("not supported");
+      return;
+    }
+    provideProgramAndUser();
+    MemberDescription unused = describeAgain();
+    MemberInstaller installer = installation.platform().installer(machine, unused);
+    MemberInstaller.State before = installer.state();
+    String data = MemberInstaller.dataDirectory("new1");
+    Map<String, String> variables =
+        Map.of(
+            "ETCD_NAME",
+            "new1",
+            "ETCD_DATA_DIR",
+            data,
+            "ETCD_INITIAL_CLUSTER",
+            "cp1=http://a:1,new1=http://b:1");
+    installer.requireVacant("new1");
+
+    installer.install("new1", variables, Map.of("ca.crt", "Y2E="));
+    installer.install("new1", variables, Map.of());
+    installer.setInitialCluster("new1=http://b:1");
+    installer.start();
+    assertThat(running()).contains(member.name());
+    assertThat(describeAgain().settings().values())
+        .isEqualTo(Map.of("name", "new1", "data-dir", data, "initial-cluster", "new1=http://b:1"));
+    assertThat(machine.text(MemberInstaller.PKI + "ca.crt")).contains("ca");
+
+    installer.uninstall("new1", before);
+    installer.uninstall("new1", before);
+    assertThat(installer.state()).isEqualTo(before);
+    assertThat(describeAgain().installation()).isEqualTo(unused.installation());
+    assertThat(machine.list("/var/lib/etcd")).anyMatch(name -> name.startsWith("new1.removed-"));
+  }
+
+  /** A folder has no users of its own, so the member gets the test's. */
+  private void provideProgramAndUser() throws Exception {
+    SystemFiles.write(machine.resolve(member.program().orElseThrow()), "", "rwxr-xr-x");
+    if (installation.user().isPresent()) {
+      SystemFiles.write(
+          machine.resolve(RepairUnit.FOLDER + member.name() + ".d/user.conf"),
+          "[Service]\nUser=" + System.getProperty("user.name"),
+          SystemFiles.PUBLIC);
+    }
+  }
+
+  private MemberDescription describeAgain() throws Exception {
+    return new InstallationFinder(machine).describe(Optional.of(member.name()));
   }
 }

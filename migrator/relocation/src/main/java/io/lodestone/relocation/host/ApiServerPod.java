@@ -11,9 +11,11 @@ import io.lodestone.restore.machine.EtcdSettings;
 import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.StaticPod;
+import io.lodestone.restore.machine.SystemFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -34,6 +36,11 @@ public final class ApiServerPod {
 
   private static final StaticPod POD = new StaticPod("kube-apiserver", List.of(), true);
   private static final String CLIENT = "external-etcd-client";
+
+  /** kubeadm renews these two certificates only while it runs etcd itself. */
+  private static final String KUBEADM_CLIENT = "apiserver-etcd-client.crt";
+
+  private static final String HEALTHCHECK_CLIENT = "healthcheck-client.crt";
   private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(4);
 
   /**
@@ -59,6 +66,42 @@ public final class ApiServerPod {
 
   boolean exists() {
     return Files.exists(manifest);
+  }
+
+  /** Whether one of its {@code etcd-servers} leads to one of these URLs. */
+  boolean uses(List<String> urls) throws IOException {
+    for (String own : new EtcdSettings(server().flags()).list(SERVERS)) {
+      for (String url : urls) {
+        if (Addresses.reaches(
+            URI.create(own.contains("://") ? own : "//" + own), URI.create(url))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Makes the certificate of backup agents in pods last as long as its CA, if the CA's key is here.
+   */
+  void extendHealthcheckCertificate() throws IOException {
+    Path ca = file(etcdFlags(), CA);
+    Path certificate = ca.resolveSibling(HEALTHCHECK_CLIENT);
+    if (Files.exists(certificate)) {
+      Issuer issuer = Issuer.on(machine, List.of(ca));
+      String present = TextFile.read(certificate);
+      if (issuer.canIssueLike(present)) {
+        SystemFiles.write(certificate, issuer.extend(present), SystemFiles.PUBLIC);
+      }
+    }
+  }
+
+  /**
+   * Whether its client certificate is kubeadm's, or the one that {@link #moveTo} issued instead.
+   */
+  boolean hasKubeadmLogin() throws IOException {
+    Path certificate = file(etcdFlags(), CERTIFICATE);
+    return certificate.endsWith(KUBEADM_CLIENT) || certificate.endsWith(CLIENT + ".crt");
   }
 
   private ApiServer server() {
@@ -94,17 +137,17 @@ public final class ApiServerPod {
    * kubeadm does not renew the client certificate for an external etcd, so this issues a lasting
    * one.
    */
-  void moveTo(List<String> endpoints, Issuer issuer, Answering needed)
-      throws IOException, InterruptedException {
+  void moveTo(List<String> endpoints, Answering needed) throws IOException, InterruptedException {
     Map<String, String> flags = etcdFlags();
     Path present = file(flags, CERTIFICATE);
     String model = TextFile.read(present);
-    if (!present.endsWith(CLIENT + ".crt") && issuer.canIssueLike(model)) {
+    Issuer issuer = Issuer.on(machine, List.of(file(flags, CA)));
+    if (present.endsWith(KUBEADM_CLIENT) && issuer.canIssueLike(model)) {
       Issuer.Identity client = issuer.issue(new Issuer.Request(model, Optional.empty(), List.of()));
       flags.put(CERTIFICATE, ownFile(flags, ".crt"));
       flags.put(KEY, ownFile(flags, ".key"));
-      MachineFiles.write(file(flags, CERTIFICATE), client.certificate(), MachineFiles.PUBLIC);
-      MachineFiles.write(file(flags, KEY), client.key(), MachineFiles.PRIVATE);
+      SystemFiles.write(file(flags, CERTIFICATE), client.certificate(), SystemFiles.PUBLIC);
+      SystemFiles.write(file(flags, KEY), client.key(), SystemFiles.PRIVATE);
     }
     flags.put(SERVERS, String.join(",", endpoints));
     restartWith(flags, needed);
@@ -121,7 +164,7 @@ public final class ApiServerPod {
     restartWith(flags, Answering.ANY);
     for (String file : List.of(ownFile(flags, ".crt"), ownFile(flags, ".key"))) {
       if (!flags.containsValue(file)) {
-        MachineFiles.delete(machine.resolve(file));
+        SystemFiles.delete(machine.resolve(file));
       }
     }
   }
@@ -175,7 +218,7 @@ public final class ApiServerPod {
               argument(old.getKey(), old.getValue()),
               argument(old.getKey(), flags.getOrDefault(old.getKey(), old.getValue())));
     }
-    MachineFiles.write(
+    SystemFiles.write(
         manifest, text, PosixFilePermissions.toString(Files.getPosixFilePermissions(manifest)));
   }
 

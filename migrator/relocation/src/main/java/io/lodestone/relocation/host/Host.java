@@ -2,6 +2,7 @@ package io.lodestone.relocation.host;
 
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.restore.machine.Issuer;
+import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.RemoteCalls;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,25 +16,31 @@ import java.util.Map;
  * members, by which an agent's settings for this cluster are recognized.
  */
 public interface Host extends Closeable {
-  RemoteCalls<Host> PROTOCOL = new RemoteCalls<>(Host.class, "lodestone-migrate/1 ");
+  RemoteCalls<Host> PROTOCOL = new RemoteCalls<>(Host.class, "lodestone-migrate/2 ");
 
-  List<TcpConnection> connections() throws IOException, InterruptedException;
+  /** Lists the connections from or to these ports. */
+  List<TcpConnection> connections(List<Integer> ports) throws IOException, InterruptedException;
+
+  /** See {@link Addresses#own}. */
+  List<String> addresses() throws IOException, InterruptedException;
 
   /** Fails unless this process may change the machine's settings, and their disk has room. */
   void requireChangeable() throws IOException, InterruptedException;
 
   // An old machine.
 
-  OldMember.Facts oldMember() throws IOException, InterruptedException;
+  OldMachine oldMachine(ClusterRef cluster) throws IOException, InterruptedException;
 
   /** Reads the old member's files, which show v2 keys even while that API is off. */
-  PreflightCheck checkV2Data() throws IOException, InterruptedException;
+  PreflightCheck checkV2Data(ClusterRef cluster) throws IOException, InterruptedException;
 
   /** Whether this machine has the key of the CA that has signed a certificate in PEM. */
-  boolean canIssueLike(String certificate) throws IOException, InterruptedException;
+  boolean canIssueLike(ClusterRef cluster, String certificate)
+      throws IOException, InterruptedException;
 
   /** The CA's key never leaves its machine. */
-  Issuer.Identity issue(Issuer.Request request) throws IOException, InterruptedException;
+  Issuer.Identity issue(ClusterRef cluster, Issuer.Request request)
+      throws IOException, InterruptedException;
 
   /** Returns the flags by which the API server reaches etcd. */
   Map<String, String> apiServerFlags() throws IOException, InterruptedException;
@@ -52,7 +59,7 @@ public interface Host extends Closeable {
 
   void setKubeadmEtcd(String section) throws IOException, InterruptedException;
 
-  void retire(List<String> members, List<String> newPeerUrls)
+  void retire(ClusterRef cluster, List<String> newPeerUrls)
       throws IOException, InterruptedException;
 
   // A new machine.
@@ -72,10 +79,23 @@ public interface Host extends Closeable {
   SettingsUpgrade.Result upgrade(Map<String, String> settings)
       throws IOException, InterruptedException;
 
-  void startMember(String name, Map<String, String> variables, Map<String, String> files)
+  void installMember(String name, Map<String, String> variables, Map<String, String> files)
       throws IOException, InterruptedException;
 
-  void removeMember(String name, NewMember.State before) throws IOException, InterruptedException;
+  void startMember() throws IOException, InterruptedException;
+
+  void setInitialCluster(String members) throws IOException, InterruptedException;
+
+  void removeMember(String name, MemberInstaller.State before)
+      throws IOException, InterruptedException;
+
+  // Automatic repair; see RepairMove.
+
+  String backupForRepair(ClusterRef cluster) throws IOException, InterruptedException;
+
+  void enableRepair(ClusterRef cluster, String backup) throws IOException, InterruptedException;
+
+  void disableRepair(ClusterRef cluster) throws IOException, InterruptedException;
 
   // The backup agent; see AgentMove.
 
@@ -97,6 +117,16 @@ public interface Host extends Closeable {
       throws IOException, InterruptedException;
 
   void restoreAgent(List<String> members, String source) throws IOException, InterruptedException;
+
+  List<String> entriesToFollow(List<String> members) throws IOException, InterruptedException;
+
+  void followMove(List<String> members, List<String> endpoints)
+      throws IOException, InterruptedException;
+
+  void recordMove(List<String> members) throws IOException, InterruptedException;
+
+  void stopFollowing(List<String> members, List<String> entries)
+      throws IOException, InterruptedException;
 
   void awaitBackup(List<String> members, Duration timeout) throws IOException, InterruptedException;
 }

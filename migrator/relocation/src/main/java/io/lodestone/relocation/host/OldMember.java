@@ -1,19 +1,19 @@
 package io.lodestone.relocation.host;
 
-import com.google.common.collect.Maps;
-import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.setup.RepairMove;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.plan.V2Checks;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.MemberRetirement;
+import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.PemContents;
+import io.lodestone.restore.machine.Platforms;
 import io.lodestone.restore.machine.RemoteProgram;
-import io.lodestone.restore.machine.StaticPod;
-import io.lodestone.restore.machine.SystemdService;
-import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,11 +29,11 @@ import java.util.stream.Stream;
 
 /** The member that a migration replaces on this machine. Immutable. */
 public final class OldMember {
-  private static final String RETIRED_MANIFEST = "/etc/kubernetes/lodestone-retired/etcd.yaml";
+
   private static final Pattern TOKEN_KEY = Pattern.compile("\\b(pub|priv)-key=([^,]+)");
 
   /** The files that all members share, and their names on a new machine. */
-  static final Map<String, String> SHARED_FILES =
+  private static final Map<String, String> SHARED_FILES =
       Map.of(
           "trusted-ca-file",
           "ca.crt",
@@ -45,17 +45,19 @@ public final class OldMember {
           "peer.crl");
 
   private final Machine machine;
+  private final ClusterRef cluster;
 
   /**
    * What a new member inherits. Prints without its secrets.
    *
+   * @param installation its unit or container
    * @param settings by flag; those that name shared files have the paths of a new machine
-   * @param unitOptions what its systemd unit sets beside those; a new member does not get them
+   * @param unitOptions what its service manager sets beside those; a new member does not get them
    * @param sharedFiles their content in Base64, by name
    * @param certificates in PEM, by flag
    */
   public record Facts(
-      boolean kubeadm,
+      String installation,
       String hostName,
       String name,
       boolean repairsItself,
@@ -70,20 +72,25 @@ public final class OldMember {
     }
   }
 
-  OldMember(Machine machine) {
+  OldMember(Machine machine, ClusterRef cluster) {
     this.machine = machine;
+    this.cluster = cluster;
+  }
+
+  private InstallationFinder finder() {
+    return new InstallationFinder(machine).forCluster(cluster.urls());
+  }
+
+  /** Whether a member of this machine has one of the cluster's URLs. */
+  boolean hasClusterUrl() throws IOException, InterruptedException {
+    return !finder().allInCluster().isEmpty();
   }
 
   Facts facts() throws IOException, InterruptedException {
-    InstallationFinder finder = new InstallationFinder(machine);
-    Installation member = finder.find(Optional.empty());
-    if (member.kind() != Installation.Kind.KUBEADM && member.kind() != Installation.Kind.SYSTEMD) {
-      throw new LodestoneException(
-          "this member is set up by "
-              + member.kind()
-              + ", not by kubeadm or as a systemd unit that runs etcd",
-          "migrate it with a start command and a cutover command");
-    }
+    InstallationFinder finder = finder();
+    MemberDescription description = finder.describe(cluster.installation());
+    Installation member = description.installation();
+    member.require(Operation.MIGRATE);
     Map<String, String> settings = new TreeMap<>(finder.settings(member));
     Map<String, String> shared = new TreeMap<>();
     Map<String, String> certificates = new TreeMap<>();
@@ -91,7 +98,7 @@ public final class OldMember {
       String name = SHARED_FILES.get(setting.getKey());
       if (name != null) {
         shared.put(name, encoded(finder.file(member, setting.getValue())));
-        setting.setValue(NewMember.PKI + name);
+        setting.setValue(MemberInstaller.PKI + name);
       } else if (setting.getKey().matches("(peer-)?cert-file")) {
         certificates.put(
             setting.getKey(),
@@ -101,26 +108,25 @@ public final class OldMember {
           shared.put("jwt." + key.group(1), encoded(finder.file(member, key.group(2))));
         }
         setting.setValue(
-            TOKEN_KEY.matcher(setting.getValue()).replaceAll("$1-key=" + NewMember.PKI + "jwt.$1"));
+            TOKEN_KEY
+                .matcher(setting.getValue())
+                .replaceAll("$1-key=" + MemberInstaller.PKI + "jwt.$1"));
       }
     }
     return new Facts(
-        member.kind() == Installation.Kind.KUBEADM,
+        description.name(),
         machine.hostName(),
         member.name().orElseThrow(),
-        machine.list("/etc/systemd/system").stream()
-            .anyMatch(unit -> unit.startsWith("lodestone-repair")),
+        new RepairMove(machine, member).isOn(),
         runsAgentOfOtherBuild(),
         settings,
-        member.member() instanceof SystemdService unit
-            ? Maps.filterKeys(unit.options(machine), name -> !name.matches("ETCD(CTL)?_.*"))
-            : Map.of(),
+        member.platform().serviceOptions(machine, member),
         shared,
         certificates);
   }
 
   PreflightCheck checkV2Data() throws IOException, InterruptedException {
-    Installation member = new InstallationFinder(machine).find(Optional.empty());
+    Installation member = finder().find(cluster.installation());
     Path data = machine.resolve(member.dataDirectory()).resolve("member");
     Path wal = member.walDirectory().map(machine::resolve).orElse(data.resolve("wal"));
     return V2Checks.ofFiles(machine.hostName(), data.resolve("snap"), wal);
@@ -139,8 +145,8 @@ public final class OldMember {
   }
 
   Issuer issuer() throws IOException, InterruptedException {
-    InstallationFinder finder = new InstallationFinder(machine);
-    Installation member = finder.find(Optional.empty());
+    InstallationFinder finder = finder();
+    Installation member = finder.find(cluster.installation());
     return Issuer.on(
         machine,
         Stream.of("trusted-ca-file", "peer-trusted-ca-file")
@@ -150,22 +156,14 @@ public final class OldMember {
             .toList());
   }
 
-  boolean isStaticPod() {
-    return Files.exists(manifest());
-  }
-
-  private Path manifest() {
-    return machine.resolve(StaticPod.manifestOf("etcd"));
-  }
-
-  /** Keeps the member from starting again. Its data stay. */
+  /** Keeps the member from starting again, also through a repair. Its data stay. */
   void retire(List<String> newPeerUrls) throws IOException, InterruptedException {
-    Path retired = machine.resolve(RETIRED_MANIFEST);
-    if (isStaticPod()) {
-      Files.createDirectories(DurableFiles.parent(retired));
-      MachineFiles.move(manifest(), retired);
-    } else if (Files.notExists(retired)) {
-      MemberRetirement.retire(machine, Optional.empty(), newPeerUrls);
+    if (!hasClusterUrl()
+        && Platforms.all().stream().anyMatch(platform -> platform.hasRetiredMember(machine))) {
+      return;
     }
+    MemberDescription member = finder().describe(cluster.installation());
+    MemberRetirement.retire(machine, Optional.of(member.name()), newPeerUrls);
+    new RepairMove(machine, member.installation()).turnOff();
   }
 }

@@ -3,12 +3,16 @@ package io.lodestone.relocation.host;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.backup.setup.AgentMove;
+import io.lodestone.backup.setup.RepairMove;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.relocation.host.ApiServerPod.Answering;
 import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.EtcdSettings;
+import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.KubeadmConfig;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.SystemdService;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.files.DurableFiles;
@@ -35,7 +39,7 @@ public final class ThisMachine implements Host {
   private static final long WAL_BYTES = 128_000_000;
 
   private final Machine machine;
-  private final OldMember old;
+
   private final NewMember added;
   private final ApiServerPod apiServer;
   private final AgentMove agent;
@@ -46,7 +50,7 @@ public final class ThisMachine implements Host {
 
   public ThisMachine(Machine machine) {
     this.machine = machine;
-    this.old = new OldMember(machine);
+
     this.added = new NewMember(machine);
     this.apiServer = new ApiServerPod(machine);
     this.agent = new AgentMove(machine);
@@ -63,8 +67,13 @@ public final class ThisMachine implements Host {
   }
 
   @Override
-  public List<TcpConnection> connections() throws IOException, InterruptedException {
-    return TcpConnection.list(machine);
+  public List<TcpConnection> connections(List<Integer> ports) throws IOException {
+    return TcpConnection.list(machine, ports);
+  }
+
+  @Override
+  public List<String> addresses() throws IOException {
+    return Addresses.own();
   }
 
   @Override
@@ -82,7 +91,8 @@ public final class ThisMachine implements Host {
   /** A member that falls behind receives a second database before it deletes its own. */
   @Override
   public void requireRoomForMember(String name, long databaseBytes) {
-    requireRoom(NewMember.dataDirectory(name), 2 * databaseBytes + WAL_BYTES, File::getUsableSpace);
+    requireRoom(
+        MemberInstaller.dataDirectory(name), 2 * databaseBytes + WAL_BYTES, File::getUsableSpace);
   }
 
   private void requireRoom(String folder, long neededBytes, ToLongFunction<File> freeBytes) {
@@ -106,23 +116,41 @@ public final class ThisMachine implements Host {
   }
 
   @Override
-  public OldMember.Facts oldMember() throws IOException, InterruptedException {
-    return old.facts();
+  public OldMachine oldMachine(ClusterRef cluster) throws IOException, InterruptedException {
+    OldMember old = new OldMember(machine, cluster);
+    boolean used = hasApiServerFor(cluster.urls());
+    Optional<OldMember.Facts> member =
+        used && !old.hasClusterUrl() ? Optional.empty() : Optional.of(old.facts());
+    if (!used && member.isPresent()) {
+      used = apiServer.uses(new EtcdSettings(member.get().settings()).list("listen-client-urls"));
+    }
+    return new OldMachine(
+        member, used, used && machine.find("/etc/kubernetes/admin.conf").isPresent());
+  }
+
+  /** A loopback URL may be another machine's, so it does not count. */
+  private boolean hasApiServerFor(List<String> members) throws IOException {
+    return apiServer.uses(
+        members.stream()
+            .filter(url -> !Addresses.isLocal(String.valueOf(URI.create(url).getHost())))
+            .toList());
   }
 
   @Override
-  public PreflightCheck checkV2Data() throws IOException, InterruptedException {
-    return old.checkV2Data();
+  public PreflightCheck checkV2Data(ClusterRef cluster) throws IOException, InterruptedException {
+    return new OldMember(machine, cluster).checkV2Data();
   }
 
   @Override
-  public boolean canIssueLike(String certificate) throws IOException, InterruptedException {
-    return old.issuer().canIssueLike(certificate);
+  public boolean canIssueLike(ClusterRef cluster, String certificate)
+      throws IOException, InterruptedException {
+    return new OldMember(machine, cluster).issuer().canIssueLike(certificate);
   }
 
   @Override
-  public Issuer.Identity issue(Issuer.Request request) throws IOException, InterruptedException {
-    return old.issuer().issue(request);
+  public Issuer.Identity issue(ClusterRef cluster, Issuer.Request request)
+      throws IOException, InterruptedException {
+    return new OldMember(machine, cluster).issuer().issue(request);
   }
 
   @Override
@@ -137,13 +165,13 @@ public final class ThisMachine implements Host {
 
   @Override
   public void moveApiServer(List<String> endpoints) throws IOException, InterruptedException {
-    change(() -> apiServer.moveTo(endpoints, old.issuer(), Answering.ALL));
+    change(() -> apiServer.moveTo(endpoints, Answering.ALL));
   }
 
   @Override
   public void moveApiServerByForce(List<String> endpoints)
       throws IOException, InterruptedException {
-    change(() -> apiServer.moveTo(endpoints, old.issuer(), Answering.ANY));
+    change(() -> apiServer.moveTo(endpoints, Answering.ANY));
   }
 
   @Override
@@ -162,16 +190,19 @@ public final class ThisMachine implements Host {
   }
 
   @Override
-  public void retire(List<String> members, List<String> newPeerUrls)
+  public void retire(ClusterRef cluster, List<String> newPeerUrls)
       throws IOException, InterruptedException {
     change(
         () -> {
-          old.retire(newPeerUrls);
+          new OldMember(machine, cluster).retire(newPeerUrls);
+          if (hasApiServerFor(cluster.urls())) {
+            apiServer.extendHealthcheckCertificate();
+          }
           if (apiServer.exists()) {
             // This agent stays for the files that a recovery needs, and stores them when it starts.
             SystemdService.restartIfActive(machine, AgentUnit.UNIT);
           } else {
-            agent.retire(members);
+            agent.retire(cluster.urls());
           }
         });
   }
@@ -194,19 +225,51 @@ public final class ThisMachine implements Host {
   @Override
   public SettingsUpgrade.Result upgrade(Map<String, String> settings)
       throws IOException, InterruptedException {
-    return added.upgrade(settings);
+    return SettingsUpgrade.of(settings, added.installer().program());
   }
 
   @Override
-  public void startMember(String name, Map<String, String> variables, Map<String, String> files)
+  public void installMember(String name, Map<String, String> variables, Map<String, String> files)
       throws IOException, InterruptedException {
-    change(() -> added.start(name, variables, files));
+    change(() -> added.install(name, variables, files));
   }
 
   @Override
-  public void removeMember(String name, NewMember.State before)
+  public void startMember() throws IOException, InterruptedException {
+    change(() -> added.installer().start());
+  }
+
+  @Override
+  public void setInitialCluster(String members) throws IOException, InterruptedException {
+    change(() -> added.installer().setInitialCluster(members));
+  }
+
+  @Override
+  public void removeMember(String name, MemberInstaller.State before)
       throws IOException, InterruptedException {
-    change(() -> added.remove(name, before));
+    change(() -> added.installer().uninstall(name, before));
+  }
+
+  @Override
+  public String backupForRepair(ClusterRef cluster) throws IOException, InterruptedException {
+    return repairOf(cluster).backupName(cluster.urls());
+  }
+
+  @Override
+  public void enableRepair(ClusterRef cluster, String backup)
+      throws IOException, InterruptedException {
+    change(() -> repairOf(cluster).turnOn(backup));
+  }
+
+  @Override
+  public void disableRepair(ClusterRef cluster) throws IOException, InterruptedException {
+    change(() -> repairOf(cluster).turnOff());
+  }
+
+  private RepairMove repairOf(ClusterRef cluster) throws IOException, InterruptedException {
+    return new RepairMove(
+        machine,
+        new InstallationFinder(machine).forCluster(cluster.urls()).find(cluster.installation()));
   }
 
   @Override
@@ -253,7 +316,8 @@ public final class ThisMachine implements Host {
   public void moveAgent(List<String> members, List<String> endpoints)
       throws IOException, InterruptedException {
     // kubeadm stops renewing the old member's certificate, so the agent takes the API server's.
-    Map<String, String> flags = old.isStaticPod() ? apiServer.etcdFlags() : Map.of();
+    Map<String, String> flags =
+        hasApiServerFor(members) && apiServer.hasKubeadmLogin() ? apiServer.etcdFlags() : Map.of();
     change(
         () ->
             agent.repoint(
@@ -267,6 +331,29 @@ public final class ThisMachine implements Host {
   public void restoreAgent(List<String> members, String source)
       throws IOException, InterruptedException {
     change(() -> agent.restoreSource(members, source));
+  }
+
+  @Override
+  public List<String> entriesToFollow(List<String> members)
+      throws IOException, InterruptedException {
+    return agent.entriesToFollow(members);
+  }
+
+  @Override
+  public void followMove(List<String> members, List<String> endpoints)
+      throws IOException, InterruptedException {
+    change(() -> agent.follow(members, endpoints));
+  }
+
+  @Override
+  public void recordMove(List<String> members) throws IOException, InterruptedException {
+    change(() -> agent.recordMove(members));
+  }
+
+  @Override
+  public void stopFollowing(List<String> members, List<String> entries)
+      throws IOException, InterruptedException {
+    change(() -> agent.stopFollowing(members, entries));
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.PemContents;
+import io.lodestone.restore.machine.SystemFiles;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.tls.PemFiles;
 import java.nio.file.Files;
@@ -24,10 +25,10 @@ final class OldMemberTest {
   @BeforeEach
   void installWithConfigurationFile() throws Exception {
     ca = CertificateAuthority.named("prod", root);
-    MachineFiles.write(
+    SystemFiles.write(
         root.resolve("etc/systemd/system/etcd.service"),
         "[Service]\nExecStart=/usr/bin/etcd --config-file /etcd.yaml\n",
-        MachineFiles.PUBLIC);
+        SystemFiles.PUBLIC);
     Files.writeString(root.resolve("token.pem"), "secret");
     Files.writeString(
         root.resolve("etcd.yaml"),
@@ -42,7 +43,10 @@ final class OldMemberTest {
           cert-file: /%s
         """
             .formatted(ca.caFile().getFileName(), ca.issueRsa("peer").certificate().getFileName()));
-    member = new OldMember(new Machine(root, "old1", Optional.empty()));
+    member =
+        new OldMember(
+            new Machine(root, "old1", Optional.empty()),
+            new ClusterRef(List.of(), Optional.empty()));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.SystemFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -38,8 +39,7 @@ final class ThisMachineTest {
   void leavesNoDraftOfKeyAfterFailedWrite() throws Exception {
     Path taken = Files.createDirectory(root.resolve("server.key"));
 
-    assertThatIOException()
-        .isThrownBy(() -> MachineFiles.write(taken, "key", MachineFiles.PRIVATE));
+    assertThatIOException().isThrownBy(() -> SystemFiles.write(taken, "key", SystemFiles.PRIVATE));
 
     assertThat(root.toFile().list()).containsExactly("server.key");
   }

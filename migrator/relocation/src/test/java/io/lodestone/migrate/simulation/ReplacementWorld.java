@@ -1,7 +1,10 @@
 package io.lodestone.migrate.simulation;
 
+import com.google.common.reflect.Reflection;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.MachineChange.Kind;
+import io.lodestone.migrate.Machines;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationDirectory;
@@ -15,13 +18,18 @@ import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MachineHistory;
 import io.lodestone.migrate.journal.Position;
 import io.lodestone.migrate.journal.Stage;
+import io.lodestone.relocation.Layout;
+import io.lodestone.relocation.SshMachines;
 import io.lodestone.testkit.simulation.SimulatedDisk;
 import io.lodestone.testkit.simulation.SimulatedProcess;
 import io.lodestone.testkit.simulation.Simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +57,7 @@ final class ReplacementWorld {
   final List<String> newNames;
   final SimulatedMembers members;
 
-  /** What has really happened to each change, in the order of the plan. */
+  /** What has really happened to each change. */
   final Map<MachineChange, State> states = new LinkedHashMap<>();
 
   /** The changes that have failed, or whose undo has, and that have not succeeded since. */
@@ -60,6 +68,9 @@ final class ReplacementWorld {
 
   /** The machines that run, but that ssh cannot reach. */
   final Set<String> withoutSsh = new HashSet<>();
+
+  /** The {@code etcd-servers} in each API server's manifest. */
+  final Map<String, String> manifests = new HashMap<>();
 
   int failingChanges;
   int lostAnswers;
@@ -85,8 +96,8 @@ final class ReplacementWorld {
     for (Kind kind : Kind.values()) {
       List<String> names =
           switch (kind) {
-            case START_MEMBER, START_AGENT -> newNames;
-            case MOVE_API_SERVER, MOVE_AGENT, RETIRE_MEMBER -> oldNames;
+            case START_MEMBER, START_AGENT, WRITE_FINAL_MEMBERS, ENABLE_REPAIR -> newNames;
+            case MOVE_API_SERVER, MOVE_AGENT, RETIRE_MEMBER, DISABLE_REPAIR -> oldNames;
             case UPDATE_KUBEADM_CONFIG -> oldNames.subList(0, 1);
           };
       names.forEach(name -> states.put(new MachineChange(kind, name), State.ORIGINAL));
@@ -111,7 +122,7 @@ final class ReplacementWorld {
     return !members.isDown(machine) && !withoutSsh.contains(machine);
   }
 
-  void recordAttempt(MachineChange change) {
+  private void recordAttempt(MachineChange change) {
     if (members.isDown(change.member())) {
       foundDown.add(change);
     }
@@ -135,7 +146,7 @@ final class ReplacementWorld {
         Migration.builder(endpoints(oldNames), endpoints(newNames))
             .directory(disk.path(process, World.DIRECTORY))
             .byMembers(newNames.stream().map(SimulatedMembers::spec).toList())
-            .machines(new SimulatedMachines(this, process))
+            .machines(machines(process))
             .leaseGrace(Duration.ofSeconds(1))
             .timeout(Duration.ofSeconds(8));
     MigrationOptions options = (keepsRollback ? builder.keepRollback() : builder).options();
@@ -145,6 +156,51 @@ final class ReplacementWorld {
         MigrationListener.SILENT,
         () -> new ReplacementBackend(this, process),
         process);
+  }
+
+  Layout layout() {
+    return new Layout(
+        ClientOptions.of(endpoints(oldNames).split(",", -1)),
+        oldNames,
+        newNames.stream()
+            .map(
+                name ->
+                    new Layout.Target(
+                        name,
+                        name,
+                        URI.create("http://" + name + ":2380"),
+                        URI.create("http://" + name + ":2379")))
+            .toList(),
+        Optional.empty(),
+        /* newCluster= */ false);
+  }
+
+  /** The real code above simulated hosts. The invariants need to know which changes have failed. */
+  private Machines machines(SimulatedProcess process) {
+    Machines real = new SshMachines(layout(), new SimulatedHosts(this, process), process);
+    return Reflection.newProxy(
+        Machines.class,
+        (proxy, method, arguments) -> {
+          Optional<MachineChange> change =
+              arguments != null && arguments[0] instanceof MachineChange one
+                  ? Optional.of(one)
+                  : Optional.empty();
+          change.ifPresent(this::recordAttempt);
+          try {
+            Object result = method.invoke(real, arguments);
+            if (method.getReturnType() == void.class) {
+              change.ifPresent(failed::remove);
+              change.ifPresent(foundDown::remove);
+            }
+            return result;
+          } catch (InvocationTargetException e) {
+            if (e.getTargetException() instanceof Exception) {
+              change.ifPresent(failed::add);
+              change.ifPresent(this::recordAttempt);
+            }
+            throw e.getTargetException();
+          }
+        });
   }
 
   private static String endpoints(List<String> names) {
@@ -182,6 +238,10 @@ final class ReplacementWorld {
           "forced while its machine was down",
           (!oldGone || state == State.CHANGED) && (!newGone || state == State.ORIGINAL),
           "an API server points only at removed members");
+      require(
+          members.names().contains(name)
+              || states.get(new MachineChange(Kind.DISABLE_REPAIR, name)) == State.CHANGED,
+          "a removed member still repairs itself");
     }
     requireUnless(
         forced,

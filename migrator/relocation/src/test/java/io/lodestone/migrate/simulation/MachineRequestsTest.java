@@ -215,4 +215,16 @@ final class MachineRequestsTest {
           assertThat(world.stage()).isEqualTo(Stage.REMOVING_NEW_MEMBERS);
         });
   }
+
+  @ParameterizedTest
+  @CsvSource({"FINISH, CHANGED", "ROLLBACK, ORIGINAL"})
+  void skipsNoChangeWithoutFaults(Command end, State expected) {
+    whileFirstApiServerMoves(
+        (world, operator) -> {
+          world.clientStays = false;
+          world.backupIsBroken = false;
+          run(world, operator, end);
+          assertThat(world.states.values()).containsOnly(expected);
+        });
+  }
 }

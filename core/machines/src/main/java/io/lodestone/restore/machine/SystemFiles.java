@@ -1,6 +1,5 @@
-package io.lodestone.relocation.host;
+package io.lodestone.restore.machine;
 
-import io.lodestone.restore.machine.FileOwners;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
@@ -12,13 +11,13 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Writes the files of other programs. Stateless. */
-final class MachineFiles {
-  static final String PRIVATE = "rw-------";
-  static final String PUBLIC = "rw-r--r--";
+public final class SystemFiles {
+  public static final String PRIVATE = "rw-------";
+  public static final String PUBLIC = "rw-r--r--";
 
-  private MachineFiles() {}
+  private SystemFiles() {}
 
-  static void write(Path file, String text, String permissions) throws IOException {
+  public static void write(Path file, String text, String permissions) throws IOException {
     write(file, text.getBytes(StandardCharsets.UTF_8), permissions);
   }
 
@@ -42,7 +41,7 @@ final class MachineFiles {
     DurableFiles.syncDirectory(DurableFiles.parent(from));
   }
 
-  static void delete(Path file) throws IOException {
+  public static void delete(Path file) throws IOException {
     if (Files.deleteIfExists(file)) {
       DurableFiles.syncDirectory(DurableFiles.parent(file));
     }

@@ -1,0 +1,82 @@
+package io.lodestone.backup.setup;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.InstalledAgent;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.Operation;
+import io.lodestone.restore.machine.StartHook;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Turns a member's automatic repair off and on for a migration. Each change may be repeated.
+ * Immutable.
+ */
+@NullMarked
+public record RepairMove(Machine machine, Installation member) {
+  public boolean isOn() throws IOException, InterruptedException {
+    return member.supports(Operation.AUTO_REPAIR) && hook().isOn();
+  }
+
+  /**
+   * Returns the name under which this machine's settings back up the whole cluster. Fails with a
+   * hint if they do not.
+   *
+   * @param members the client URLs of all old and new members
+   */
+  public String backupName(List<String> members) throws IOException {
+    Path settings = settings();
+    Optional<InstalledAgent> agent = InstalledAgent.find(machine);
+    List<NamedCluster> clusters =
+        Files.exists(settings)
+            ? AgentDelivery.clusters(
+                settings, agent.isPresent() ? ServiceEnvironment.of(agent.get()) : Map.of())
+            : List.of();
+    return clusters.stream()
+        .filter(cluster -> cluster.prefix().isEmpty())
+        .filter(MemberUrls.of(members)::matches)
+        .map(NamedCluster::name)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new LodestoneException(
+                    "automatic repair cannot follow the member, since "
+                        + settings
+                        + " on "
+                        + machine.hostName()
+                        + " has no backup of this cluster",
+                    "turn automatic repair off there, and set it up again after the migration"));
+  }
+
+  public void turnOn(String backupName) throws IOException, InterruptedException {
+    member.platform().startHook(AgentUnit.of(machine, settings()), member).install(backupName);
+  }
+
+  public void turnOff() throws IOException, InterruptedException {
+    if (isOn()) {
+      hook().remove();
+    }
+  }
+
+  /** Only installing a hook needs the real launcher. */
+  private StartHook hook() throws IOException, InterruptedException {
+    return member
+        .platform()
+        .startHook(new AgentUnit(machine, Path.of("lodestone"), settings()), member);
+  }
+
+  private Path settings() throws IOException {
+    return InstalledAgent.find(machine)
+        .map(InstalledAgent::settings)
+        .orElse(machine.resolve(AgentFiles.SETTINGS));
+  }
+}

@@ -1,0 +1,24 @@
+package io.lodestone.migrate.simulation;
+
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Runs the real code that replaces members and changes their machines, with the settings of {@link
+ * MigrationSimulationTest}.
+ */
+@NullMarked
+final class ReplacementSimulationTest {
+  @RegisterExtension static final QuietLog QUIET = new QuietLog();
+
+  @Test
+  void keepsInvariants() {
+    MigrationSimulationTest.run(MigrationSimulationTest.SEEDS / 5, new ReplacementScenario());
+  }
+
+  @Test
+  void repeatsSeedExactly() {
+    MigrationSimulationTest.assertRepeatable(new ReplacementScenario());
+  }
+}
