@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import java.io.IOException;
+import java.time.Duration;
 
 /**
  * Sends the clients of a migrated cluster to one side or the other. Writers wait while a method
@@ -12,4 +13,12 @@ public interface ClientSwitch {
 
   /** Called at a rollback, once the source accepts writes again. */
   void toSource() throws IOException, InterruptedException;
+
+  /**
+   * How long the side that the clients have left may be away, if a switch restarts it. Comparisons
+   * and rollbacks wait that much longer for its members.
+   */
+  default Duration restartTime() {
+    return Duration.ZERO;
+  }
 }

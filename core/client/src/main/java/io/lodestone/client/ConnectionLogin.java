@@ -43,6 +43,13 @@ final class ConnectionLogin implements ClientInterceptor {
     String unused = current();
   }
 
+  /** Whether the last token has the three parts of a JWT. A simple token has two. */
+  boolean hasJwt() {
+    synchronized (lock) {
+      return current.filter(token -> token.indexOf('.') != token.lastIndexOf('.')).isPresent();
+    }
+  }
+
   private String current() {
     synchronized (lock) {
       if (current.isPresent()) {

@@ -219,6 +219,11 @@ public final class EtcdConnection implements AutoCloseable {
   }
 
   /** How this connection was made. */
+  /** Whether the cluster has answered this connection's last login with a JWT. */
+  public boolean hasJwt() {
+    return tokens.hasJwt();
+  }
+
   public ClientOptions options() {
     return options;
   }

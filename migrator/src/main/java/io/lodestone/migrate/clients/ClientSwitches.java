@@ -5,6 +5,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.migrate.ClientSwitch;
 import io.lodestone.migrate.MigrationOptions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -32,6 +33,11 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
     } else {
       hooks.run("rollback", options.hooks().rollback());
     }
+  }
+
+  @Override
+  public Duration restartTime() {
+    return own.map(ClientSwitch::restartTime).orElse(Duration.ZERO);
   }
 
   /** Whether {@link #toDestination} runs a shell command, which may restart clients. */

@@ -2,6 +2,7 @@ package io.lodestone.migrate.cutover;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.compare.ComparisonResult;
+import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.VerificationException;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class LateComparison implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LateComparison.class);
   private static final Duration NEVER_AGAIN = Duration.ofDays(365);
+  private static final Duration RETRY = Duration.ofSeconds(3);
 
   private final RunContext run;
   private final DataPath data;
@@ -71,11 +73,18 @@ final class LateComparison implements AutoCloseable {
   }
 
   private Attempt compare(long revision) throws InterruptedException {
-    try {
-      return new Attempt(
-          data.compareInBackground(revision), "revision " + revision + " is compacted");
-    } catch (IOException | RuntimeException e) {
-      return new Attempt(Optional.empty(), FailureText.reason(e));
+    Deadline restarted = run.scheduler().deadlineAfter(run.clients().restartTime());
+    while (true) {
+      try {
+        return new Attempt(
+            data.compareInBackground(revision), "revision " + revision + " is compacted");
+      } catch (IOException | RuntimeException e) {
+        // A restart can also cut a download short, so any failure may come from it.
+        if (restarted.hasPassed()) {
+          return new Attempt(Optional.empty(), FailureText.reason(e));
+        }
+      }
+      run.scheduler().sleep(RETRY);
     }
   }
 

@@ -71,6 +71,10 @@ public abstract class NewClusterMethod implements TransferMethod {
 
   protected final void startMembers() throws IOException, InterruptedException {
     DestinationSeeding.startUnlessRunning(migration);
+    awaitMembers();
+  }
+
+  protected final void awaitMembers() throws InterruptedException {
     DestinationSeeding.awaitStart(destination, options.timeout(), tracker);
     if (destination.clusterId() == source.clusterId()) {
       throw new LodestoneException(

@@ -73,7 +73,9 @@ public final class RaftIndexLead {
   private long missing(Consumer<LodestoneException> failures) {
     try {
       if (!authenticationChecked) {
-        needed = mayBeStockEtcd() && RaftIndexes.issuesTokens(migration.source());
+        needed =
+            mayBeStockEtcd()
+                && RaftIndexes.canHangClients(migration.destination(), migration.source());
         authenticationChecked = true;
       }
       return needed ? RaftIndexes.missing(migration.destination(), migration.source()) : 0;

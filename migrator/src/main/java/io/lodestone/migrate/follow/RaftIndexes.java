@@ -51,7 +51,7 @@ public final class RaftIndexes {
   public static void catchUp(EtcdConnection behind, EtcdConnection ahead)
       throws InterruptedException {
     try {
-      if (issuesTokens(ahead)) {
+      if (canHangClients(behind, ahead)) {
         raise(behind, () -> missing(behind, ahead), PATIENCE);
       }
     } catch (LodestoneException e) {
@@ -86,7 +86,7 @@ public final class RaftIndexes {
   /** Returns a warning if a running destination is too far behind to be raised through its API. */
   public static Optional<PreflightCheck> check(EtcdConnection destination, EtcdConnection source) {
     long missing = missing(destination, source);
-    if (missing <= MOST_ENTRIES || !issuesTokens(source)) {
+    if (missing <= MOST_ENTRIES || !canHangClients(destination, source)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -109,6 +109,11 @@ public final class RaftIndexes {
     return cluster
         .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
         .getRaftIndex();
+  }
+
+  /** Only a simple token has an index, and only a cluster with simple tokens waits for it. */
+  static boolean canHangClients(EtcdConnection behind, EtcdConnection ahead) {
+    return issuesTokens(ahead) && !ahead.hasJwt() && !behind.hasJwt();
   }
 
   /** Whether authentication is on. */

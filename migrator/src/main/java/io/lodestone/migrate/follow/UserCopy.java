@@ -58,9 +58,17 @@ public final class UserCopy {
   private final EtcdConnection destination;
   private final MigrationStateTracker tracker;
 
+  /** The user whose password stays as it is. */
+  private final Optional<String> ownLogin;
+
   private record Users(AuthState auth, Map<String, User> users, Map<String, Role> roles) {}
 
-  UserCopy(RevisionSource snapshots, EtcdConnection destination, MigrationStateTracker tracker) {
+  UserCopy(
+      RevisionSource snapshots,
+      EtcdConnection destination,
+      MigrationStateTracker tracker,
+      Optional<String> ownLogin) {
+    this.ownLogin = ownLogin;
     this.snapshots = snapshots;
     this.destination = destination;
     this.tracker = tracker;
@@ -177,7 +185,7 @@ public final class UserCopy {
               .build());
     }
     copyRoles(name, user.getRolesList());
-    if (!withoutPassword) {
+    if (!withoutPassword && (addedAgain || !ownLogin.equals(Optional.of(name)))) {
       String hash = Base64.getEncoder().encodeToString(user.getPassword().toByteArray());
       call(
           AuthGrpc.getUserChangePasswordMethod(),

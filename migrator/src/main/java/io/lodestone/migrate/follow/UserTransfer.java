@@ -1,7 +1,9 @@
 package io.lodestone.migrate.follow;
 
 import com.google.common.collect.Lists;
+import io.lodestone.client.Credentials;
 import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.VerificationException;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.remedy.MigrationRemedy;
@@ -60,8 +62,36 @@ public final class UserTransfer {
     }
     LOG.atInfo().log("copying the source's users and roles");
     destination.copyUsers(
-        new UserCopy(migration.snapshots(), migration.destination(), migration.tracker()));
+        new UserCopy(
+            migration.snapshots(), migration.destination(), migration.tracker(), ownLogin()));
     return true;
+  }
+
+  /**
+   * Returns the user of a running destination's own login. Replacing its password would lock out
+   * the migration, and whatever else was set up with it, such as probes.
+   */
+  private Optional<String> ownLogin() {
+    return ownUser(migration.options())
+        .filter(
+            user ->
+                migration.options().seed().isEmpty()
+                    && RaftIndexes.issuesTokens(migration.destination()));
+  }
+
+  /** Returns the user of the destination's login, unless that login is also the source's. */
+  public static Optional<String> ownUser(MigrationOptions options) {
+    return options
+        .destination()
+        .credentials()
+        .filter(
+            login ->
+                options.source().credentials().stream()
+                    .noneMatch(
+                        other ->
+                            other.user().equals(login.user())
+                                && other.password().equals(login.password())))
+        .map(Credentials::user);
   }
 
   /** Turning authentication on does not raise the count. */

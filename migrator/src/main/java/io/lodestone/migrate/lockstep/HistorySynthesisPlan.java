@@ -210,6 +210,9 @@ final class HistorySynthesisPlan {
         return;
       }
       ByteString key = row.key();
+      if (key.isEmpty() && row.main() <= start) {
+        return; // The destination has this revision bump from its seed.
+      }
       if (key.isEmpty()) {
         throw new HistorySynthesisException(
             "its row at revision "

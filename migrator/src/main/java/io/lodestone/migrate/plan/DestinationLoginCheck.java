@@ -1,36 +1,35 @@
 package io.lodestone.migrate.plan;
 
-import io.lodestone.client.Credentials;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.follow.UserTransfer;
 import java.util.Optional;
 
-/** Warns if the source's users will replace the destination's own login. Stateless. */
+/** Says what becomes of a login that only the destination has. Stateless. */
 final class DestinationLoginCheck {
   private DestinationLoginCheck() {}
 
   static Optional<PreflightCheck> of(MigrationOptions options) {
-    boolean getsUsers = options.seed().isPresent() || options.strategy().copyUsers();
-    return options
-        .destination()
-        .credentials()
-        .filter(login -> getsUsers && !isOfSource(login, options))
-        .map(
-            login ->
-                PreflightCheck.warning(
-                    "login",
-                    "the destination has a login of its own, but gets the source's users and passwords",
-                    "make sure that the source has user "
-                        + login.user()
-                        + " with the same password and the root role"));
+    return UserTransfer.ownUser(options)
+        .map(user -> options.seed().isPresent() ? replaced(user) : kept(user, options));
   }
 
-  private static boolean isOfSource(Credentials login, MigrationOptions options) {
-    return options
-        .source()
-        .credentials()
-        .filter(other -> other.user().equals(login.user()))
-        .filter(other -> other.password().equals(login.password()))
-        .isPresent();
+  private static PreflightCheck replaced(String user) {
+    return PreflightCheck.warning(
+        "login",
+        "the destination has a login of its own, but gets the source's users and passwords",
+        "make sure that the source has user " + user + " with the same password and the root role");
+  }
+
+  private static PreflightCheck kept(String user, MigrationOptions options) {
+    return PreflightCheck.warning(
+        "login",
+        "the destination has a login of its own, and keeps the password of " + user,
+        "give that password to the clients that log in as "
+            + user
+            + " when they move, or use the same one on both sides"
+            + (options.strategy().copyUsers()
+                ? "; the source must have that user too, with the root role"
+                : ""));
   }
 }

@@ -166,16 +166,7 @@ public final class RunningDestinationCheck {
     long repeated = Math.max(0, head - Math.max(compacted, reached));
     long ordered = Math.min(transactions, repeated + 2 * keys.getCount());
     HistorySynthesisCost cost = new HistorySynthesisCost(ordered, transactions - ordered);
-    checks.add(
-        PreflightCheck.fine(
-            "cost",
-            "about "
-                + Quantities.count(cost.transactions(), "transaction")
-                + ", "
-                + cost.ordered()
-                + " of them sequential: "
-                + cost.estimate().toSeconds()
-                + " s on typical disks, plus whatever the source writes meanwhile"));
+    checks.add(ReplayCostCheck.of(cost, synthesis.isPresent()));
     checks.add(
         PreflightCheck.warning(
                 "cost",

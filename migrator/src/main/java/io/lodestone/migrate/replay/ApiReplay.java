@@ -43,9 +43,19 @@ public final class ApiReplay extends FollowingMethod {
     if (filledThroughApi.isPresent()) {
       return filledThroughApi.get();
     }
-    startMembers();
+    if (options.seed().isPresent()) {
+      startMembers();
+    } else {
+      DestinationSeeding.startUnlessRunning(migration);
+      // Leases run out as soon as there is a leader, so their renewal must not wait for every
+      // member.
+      DestinationSeeding.awaitLeader(destination, options.timeout(), tracker);
+    }
     DestinationReplay replay = DestinationReplay.connect(migration);
     transition.adopt(replay::close);
+    if (options.seed().isEmpty()) {
+      awaitMembers();
+    }
     if (!migration.journal().state().fenced()) {
       replay.sink().warnUnlessLeasesAreReleasable();
     }

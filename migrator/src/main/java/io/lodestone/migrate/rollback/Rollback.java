@@ -165,11 +165,12 @@ public final class Rollback {
 
   private void insist(Runnable request) throws InterruptedException {
     boolean unused =
-        calls.insist(
-            () -> {
-              request.run();
-              return true;
-            });
+        run.retries(TIMEOUT.plus(run.clients().restartTime()))
+            .insist(
+                () -> {
+                  request.run();
+                  return true;
+                });
   }
 
   private void replay(Recording recorded) throws IOException, InterruptedException {

@@ -167,6 +167,26 @@ public final class DestinationSeeding {
     }
   }
 
+  /** Waits until any of the destination's endpoints has a leader. */
+  public static void awaitLeader(
+      EtcdConnection destination, Duration timeout, MigrationStateTracker tracker)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (destination.endpoints().stream()
+        .allMatch(member -> whyNotReady(destination, member).isPresent())) {
+      tracker.checkRequests();
+      if (System.nanoTime() - deadline > 0) {
+        throw new LodestoneException(
+            "no member of the destination had a leader within "
+                + timeout.toSeconds()
+                + " s"
+                + destination.lastFailure().map(e -> ": " + e.getMessage()).orElse(""),
+            "start every member of the destination, then resume");
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+    }
+  }
+
   private static Optional<String> whyNotReady(EtcdConnection cluster, Endpoint endpoint) {
     try {
       return cluster.status(endpoint).getLeader() == 0
