@@ -61,8 +61,8 @@ spec:
               copyUsers:
                 default: false
                 description: Replace the destination's users, roles and passwords
-                  with the source's before the cutover. Its EtcdCluster then needs
-                  a login that also exists on the source.
+                  with the source's before the cutover. The user of its EtcdCluster's
+                  login must also exist on the source, and keeps its password.
                 type: boolean
               cutover:
                 default: false
@@ -83,7 +83,9 @@ spec:
               destination:
                 description: The EtcdCluster that replaces it. It must be running
                   and empty, and no other client may write to it. Users and roles
-                  are migrated only with copyUsers.
+                  are migrated only with copyUsers. If the source has too many revisions
+                  to replay, its StatefulSet is stopped once, and its volumes are
+                  written.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
                 x-kubernetes-validations:
@@ -282,6 +284,46 @@ spec:
                     description: The time from the fence until the Service was changed
                       and cutoverJob completed. Nodes then need a moment to pick up
                       the change.
+                    type: integer
+                type: object
+              seed:
+                description: Present if the destination's volumes are written, because
+                  the source has too many revisions to replay.
+                properties:
+                  failure:
+                    description: Why the seed was given up.
+                    type: string
+                  generation:
+                    description: The StatefulSet's generation. Another one shows that
+                      something else has changed it.
+                    type: integer
+                  members:
+                    description: The number of pods that the StatefulSet had, and
+                      gets again.
+                    type: integer
+                  phase:
+                    description: Stopping, Writing, Swapping, Starting, Completed.
+                      Cancelling starts the members on their old data, and leads to
+                      Failed.
+                    enum:
+                    - Cancelling
+                    - Completed
+                    - Failed
+                    - Starting
+                    - Stopping
+                    - Swapping
+                    - Writing
+                    type: string
+                  raftIndex:
+                    description: The Raft index at which members with authentication
+                      start.
+                    type: integer
+                  revision:
+                    description: The source's revision that the volumes get.
+                    type: integer
+                  round:
+                    description: Counts the attempts to write equal volumes. A compaction
+                      of the source can spoil one.
                     type: integer
                 type: object
               sourceSelector:

@@ -54,7 +54,7 @@ public final class Fences {
                       + " but /health and /readyz then fail: probes restart the source and load"
                       + " balancers drop it, while a rollback needs all its members",
                   "first add exclude=CORRUPT to every check of the source's /health, and"
-                      + " exclude=data_corruption to every check of its /readyz"));
+                      + " exclude=data_corruption to every check of its /readyz; 'etcdctl endpoint health' fails too, so turn off liveness probes that run it"));
       case HOOK, NONE -> List.of();
     };
   }

@@ -1,5 +1,6 @@
 package io.lodestone.operator.access;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ExecAction;
 import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Judges what a StatefulSet's pods run beside etcd: their start script, hook and probes. */
 @NullMarked
@@ -46,9 +48,25 @@ public record StartScript(MemberPods pods) {
 
   /** Returns the known danger in fencing the members. */
   public Optional<Risk> fenceRisk() {
-    return Optional.ofNullable(pods.etcd().container().getLivenessProbe())
+    Container etcd = pods.etcd().container();
+    return scripts()
+        .flatMap(
+            known ->
+                known
+                    .fenceRisk(commandOf(etcd.getLivenessProbe()))
+                    .or(() -> known.fencedStartRisk(commandOf(etcd.getStartupProbe()))));
+  }
+
+  /** Whether the readiness probe is a script that fails on a fenced member. */
+  public boolean isUnreadyWhenFenced() {
+    return BitnamiScripts.isHealthCheck(commandOf(pods.etcd().container().getReadinessProbe()));
+  }
+
+  private static List<String> commandOf(@Nullable Probe probe) {
+    return Optional.ofNullable(probe)
         .map(Probe::getExec)
-        .flatMap(probe -> scripts().flatMap(known -> known.fenceRisk(probe.getCommand())));
+        .map(ExecAction::getCommand)
+        .orElse(List.of());
   }
 
   /** Returns what a person should know before the members are stopped and get other data. */

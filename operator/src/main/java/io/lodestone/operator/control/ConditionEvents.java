@@ -20,6 +20,7 @@ record ConditionEvents(OperatorContext operator) {
           "Planning",
           "Restoring",
           "Copying",
+          "Seeding",
           "CuttingOver",
           "RollingBack",
           "Finishing",

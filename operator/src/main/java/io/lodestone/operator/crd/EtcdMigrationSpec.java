@@ -33,7 +33,8 @@ public record EtcdMigrationSpec(
         String source,
     @JsonPropertyDescription(
             "The EtcdCluster that replaces it. It must be running and empty, and no other"
-                + " client may write to it. Users and roles are migrated only with copyUsers.")
+                + " client may write to it. Users and roles are migrated only with copyUsers."
+                + " If the source has too many revisions to replay, its StatefulSet is stopped once, and its volumes are written.")
         @Required
         @Pattern(LodestoneResource.OBJECT_NAME)
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
@@ -71,7 +72,7 @@ public record EtcdMigrationSpec(
         String fence,
     @JsonPropertyDescription(
             "Replace the destination's users, roles and passwords with the source's before"
-                + " the cutover. Its EtcdCluster then needs a login that also exists on the source.")
+                + " the cutover. The user of its EtcdCluster's login must also exist on the source, and keeps its password.")
         @Default("false")
         boolean copyUsers,
     @JsonPropertyDescription(

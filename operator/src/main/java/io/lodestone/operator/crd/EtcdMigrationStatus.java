@@ -24,6 +24,10 @@ public final class EtcdMigrationStatus extends RenewedStatus {
   @JsonPropertyDescription("The Service's original selector, which a rollback restores.")
   public Map<String, String> sourceSelector = Map.of();
 
+  @JsonPropertyDescription(
+      "Present if the destination's volumes are written, because the source has too many revisions to replay.")
+  public Optional<SeedStatus> seed = Optional.empty();
+
   /** The facts of {@code migrate status}. */
   public record MoveProgress(
       @JsonPropertyDescription(

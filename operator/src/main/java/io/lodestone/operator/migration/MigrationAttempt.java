@@ -9,16 +9,16 @@ import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.journal.MigrationState;
-import io.lodestone.migrate.remedy.MigrationRemedy;
-import io.lodestone.operator.access.SecretEntry;
-import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.migrate.seed.ExternalSeed;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
+import io.lodestone.operator.restore.WorkerMounts;
 import io.lodestone.settings.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
@@ -30,16 +30,20 @@ final class MigrationAttempt {
   private final MigrationDirectory directory;
   private final ServiceSwitch clients;
   private final Migration migration;
-  private volatile List<String> plan = List.of();
+  private final ExternalSeed seed;
+  private final Optional<MigrationTask.PodFindings> findings;
+  private volatile MigrationPlan plan = MigrationPlan.NONE;
+  private volatile boolean awaitsSeed;
 
   MigrationAttempt(
-      KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task, Path directory) {
+      KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task, WorkerMounts mounts) {
+    Path directory = MigrationWorker.folder(mounts);
     this.directory = new MigrationDirectory(directory);
     this.clients = new ServiceSwitch(client, spec, task);
     MigrationBuilder builder =
         Migration.builder(
-                task.source().access().toCluster(SecretEntry.MOUNTED),
-                task.destination().access().toCluster(SecretEntry.MOUNTED))
+                task.source().access().toCluster(mounts.secrets()),
+                task.destination().access().toCluster(mounts.secrets()))
             .directory(directory)
             .toRunning()
             .fence(FenceKind.valueOf(spec.fence().toUpperCase(Locale.ROOT)))
@@ -48,10 +52,13 @@ final class MigrationAttempt {
             .timeout(TIMEOUT)
             .leaseGrace(Durations.positive(spec.leaseGrace()));
     this.migration = (spec.copyUsers() ? builder.copyUsers() : builder).build();
+    this.seed = new ExternalSeed(builder.options());
+    this.findings = task.findings();
   }
 
   /**
-   * Starts the thread. The result says whether the migration is over; it is not after a dry run.
+   * Starts the thread. The result says whether the migration is over; it is not after a dry run, or
+   * if it {@link #awaitsSeed}.
    */
   Future<Boolean> start(MigrationView view) {
     FutureTask<Boolean> run = new FutureTask<>(() -> run(view));
@@ -69,11 +76,19 @@ final class MigrationAttempt {
         return true;
       }
 
-      if (view.state().source().isEmpty()) {
+      if (view.needsPlan()) {
         check();
       }
       if (spec.dryRun()) {
         return false;
+      }
+      if (plan.seeds()) {
+        seed.begin();
+        awaitsSeed = true;
+        return false;
+      }
+      if (view.seed().isPresent()) {
+        seed.complete(view.seed().get().revision);
       }
       migration.run();
     } else if (directory.awaitsReturn()) {
@@ -90,34 +105,21 @@ final class MigrationAttempt {
   private void check() throws IOException, InterruptedException {
     List<PreflightCheck> checks = migration.plan();
     plan =
-        checks.stream()
-            .map(one -> one.verdict() + " " + one.name() + ": " + one.detail() + limitation(one))
-            .toList();
-    for (PreflightCheck check : checks) {
-      if (check.verdict() == PreflightCheck.Verdict.PROBLEM) {
-        throw new ConditionException(
-            "PreflightFailed", check.name() + ": " + check.detail(), check.hint());
-      }
-    }
+        findings
+            .map(pods -> MigrationPlan.of(checks, pods, seed))
+            .orElseGet(() -> new MigrationPlan(checks, false));
+    plan.requireNoProblem();
     clients.rehearse();
-  }
-
-  private static String limitation(PreflightCheck check) {
-    if (check.verdict() == PreflightCheck.Verdict.FINE) {
-      return "";
-    }
-    if (check.name().equals("rate")) {
-      return "; an EtcdMigration cannot follow a faster source, so use 'lodestone migrate' with by-log";
-    }
-    if (check.name().equals("locks") && check.remedies().contains(MigrationRemedy.BY_LOG)) {
-      return "; an EtcdMigration has no other method, so use 'lodestone migrate' with by-log to avoid that";
-    }
-    return check.name().equals("fence") ? "; " + check.hint() : "";
   }
 
   /** What the checks have found; nothing if this run continues another. */
   List<String> plan() {
-    return plan;
+    return plan.lines();
+  }
+
+  /** Whether the run has ended because the operator must first write the destination's volumes. */
+  boolean awaitsSeed() {
+    return awaitsSeed;
   }
 
   /**

@@ -3,15 +3,16 @@ package io.lodestone.operator.migration;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.lodestone.migrate.journal.Phase;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.access.References;
-import io.lodestone.operator.access.StartOrder;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.OwnedObjects;
 import io.lodestone.operator.control.PodTemplates;
@@ -23,6 +24,7 @@ import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.crd.EtcdMigrationStatus;
 import io.lodestone.operator.crd.LodestoneResource;
 import io.lodestone.operator.crd.MigrationResource;
+import io.lodestone.operator.crd.SeedStatus;
 import io.lodestone.operator.job.WorkerJob;
 import io.lodestone.operator.migration.MigrationTask.Side;
 import io.lodestone.settings.Durations;
@@ -33,18 +35,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Keeps a Job running for each {@code EtcdMigration}, and shows its reports.
  *
  * <p>From the request for the cutover until the end, a finalizer keeps the resource, and with it
- * the Job and its journal. So a deletion never leaves clients with a side that is fenced.
+ * the Job and its journal. So a deletion never leaves clients with a side that is fenced. The same
+ * finalizer keeps it while {@link VolumeSeeding} has the destination stopped.
  */
 public final class MigrationReconciler extends ResourceReconciler<MigrationResource> {
   static final String FINALIZER = LodestoneResource.GROUP + "/fence";
   private static final String SWITCH = "SwitchIsSafe";
   private static final String SWITCH_WARNING = "WARNING clients: ";
+  private static final Set<String> EARLY_PHASES =
+      Set.of(Phase.PREFLIGHT.name(), Phase.WATCH_SOURCE.name(), Phase.SEED.name());
+
+  private final VolumeSeeding.Calls seedCalls =
+      new VolumeSeeding.Calls(
+          backgroundCalls("PreflightFailed"), backgroundCalls("MembersUnreachable"));
 
   public MigrationReconciler(OperatorContext operator) {
     super(operator);
@@ -55,6 +65,13 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     EtcdMigrationStatus status = resource.getStatus();
     WorkerJob job = WorkerJob.of(operator, resource, MigrationWorker.KIND);
     Optional<WorkerReport> report = job.report(WorkerReport.class);
+    boolean givenUp =
+        resource.getSpec().rollback()
+            || resource.isMarkedForDeletion()
+            || report.filter(WorkerReport::ended).isPresent();
+    if (status.seed.isPresent() && !status.ended && !advanceSeed(resource, givenUp)) {
+      return SOON;
+    }
     if (status.ended
         || (resource.isMarkedForDeletion()
             && (!job.exists() || (report.isEmpty() && status.progress.isEmpty())))) {
@@ -68,8 +85,12 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     }
     if (resource.getSpec().cutover()
         && !resource.isMarkedForDeletion()
-        && resource.addFinalizer(FINALIZER)) {
-      storeFinalizers(resource);
+        && !resource.hasFinalizer(FINALIZER)) {
+      // The worker cuts over only with the finalizer. A release may have changed since the plan.
+      if (!givenUp) {
+        podChecks(resource).requireSafeSwitch();
+      }
+      addFinalizer(resource);
     }
     if (resource.getSpec().service().isPresent() && status.sourceSelector.isEmpty()) {
       status.sourceSelector = presentSelector(resource, resource.getSpec().service().get().name());
@@ -80,7 +101,56 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
       ensure(resource, job);
     }
     showRisksInPlan(resource);
+    if (!givenUp && status.seed.isEmpty() && report.filter(WorkerReport::awaitsSeed).isPresent()) {
+      MemberPods destination = podChecks(resource).requireSeedable();
+      addFinalizer(resource);
+      status.seed = Optional.of(VolumeSeeding.begin(destination));
+    }
     return status.ended ? AT_ONCE : SOON;
+  }
+
+  /** Takes the seed's next step, and returns whether the rest of the migration can go on. */
+  private boolean advanceSeed(MigrationResource resource, boolean givenUp) throws IOException {
+    SeedStatus seed = resource.getStatus().seed.orElseThrow();
+    if (seed.phase.isOver()) {
+      if (!resource.getSpec().cutover() && resource.removeFinalizer(FINALIZER)) {
+        storeFinalizers(resource);
+      }
+      if (seed.failure.isEmpty() || givenUp) {
+        return true;
+      }
+      resource.setReady(Assessment.no("SeedFailed", seed.failure.get()));
+      return false;
+    }
+    if (resource.isMarkedForDeletion() && isDestinationGone(resource)) {
+      return true;
+    }
+    VolumeSeeding seeding = new VolumeSeeding(operator, seedCalls, resource);
+    if (givenUp) {
+      seeding.abort();
+    } else {
+      seeding.advance();
+    }
+    return seeding.hasStartedMembers();
+  }
+
+  private boolean isDestinationGone(MigrationResource resource) {
+    References references = operator.references(resource);
+    return references
+        .find(ClusterResource.class, resource.getSpec().destination())
+        .flatMap(cluster -> cluster.getSpec().statefulSet())
+        .flatMap(members -> references.find(StatefulSet.class, members.name()))
+        .isEmpty();
+  }
+
+  private PodChecks podChecks(MigrationResource resource) {
+    return new PodChecks(operator.references(resource), resource.getSpec());
+  }
+
+  private void addFinalizer(MigrationResource resource) {
+    if (resource.addFinalizer(FINALIZER)) {
+      storeFinalizers(resource);
+    }
   }
 
   private static void showRisksInPlan(MigrationResource resource) {
@@ -158,7 +228,10 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
             side(
                 resource,
                 spec.destination(),
-                spec.service().map(EtcdMigrationSpec.ClientService::selector).orElse(Map.of())));
+                spec.service().map(EtcdMigrationSpec.ClientService::selector).orElse(Map.of())),
+            mayPlan(resource.getStatus())
+                ? Optional.of(podChecks(resource).findings())
+                : Optional.empty());
     Optional<EtcdMigrationStatus.MoveProgress> progress = resource.getStatus().progress;
     if (progress.flatMap(EtcdMigrationStatus.MoveProgress::finalRevision).isEmpty()) {
       resource.setCondition(
@@ -166,7 +239,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     }
     // A migration that has begun gets its Job back in any case: it may have to lift a fence.
     if (!job.exists() && progress.isEmpty()) {
-      requireRestartable(resource);
+      podChecks(resource).requireSafeSwitch();
     }
     if (!job.exists()) {
       OwnedObjects owned = new OwnedObjects(operator.client(), resource);
@@ -178,18 +251,9 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     job.ensure(task, pod, rules(spec, task));
   }
 
-  /** The source's pods are all restarted at the cutover, and the destination's at a rollback. */
-  private void requireRestartable(MigrationResource resource) {
-    EtcdMigrationSpec spec = resource.getSpec();
-    if (spec.service().filter(EtcdMigrationSpec.ClientService::disconnectClients).isEmpty()) {
-      return;
-    }
-    References references = operator.references(resource);
-    for (String name : List.of(spec.source(), spec.destination())) {
-      MemberPods pods =
-          references.memberPods(references.require(ClusterResource.class, name)).orElseThrow();
-      new StartOrder(DataVolume.of(pods, Optional.empty())).requireNoDeadlock(pods.replicas());
-    }
+  private static boolean mayPlan(EtcdMigrationStatus status) {
+    return status.seed.isEmpty()
+        && status.progress.stream().allMatch(progress -> EARLY_PHASES.contains(progress.phase()));
   }
 
   private Side side(MigrationResource resource, String name, Map<String, String> selector)

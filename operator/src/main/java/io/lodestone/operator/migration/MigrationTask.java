@@ -1,15 +1,32 @@
 package io.lodestone.operator.migration;
 
 import io.lodestone.operator.access.AccessSettings;
+import io.lodestone.operator.crd.Assessment;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the operator has looked up for the worker of a migration. Immutable.
  *
  * @param resource the name of the {@code EtcdMigration}
+ * @param findings empty once the migration is past its plan
  */
-record MigrationTask(String resource, String uid, Side source, Side destination) {
+record MigrationTask(
+    String resource, String uid, Side source, Side destination, Optional<PodFindings> findings) {
+  /**
+   * What the StatefulSets mean for the plan.
+   *
+   * @param seedObstacle why the destination's volumes cannot be written
+   * @param checkpointsLeases whether a renewal at the destination releases a held lease
+   * @param probesByScript whether the source's readiness probe cannot exclude an alarm
+   */
+  record PodFindings(
+      Optional<Assessment> seedObstacle,
+      boolean checkpointsLeases,
+      boolean probesByScript,
+      List<String> warnings) {}
+
   /**
    * One of the two clusters.
    *

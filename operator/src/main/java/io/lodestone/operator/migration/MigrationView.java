@@ -13,6 +13,8 @@ import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.crd.EtcdMigrationStatus;
 import io.lodestone.operator.crd.MigrationResource;
+import io.lodestone.operator.crd.SeedStatus;
+import io.lodestone.operator.crd.SeedStatus.SeedPhase;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,6 +44,30 @@ record MigrationView(
     return state().phase().equals(Optional.of(phase));
   }
 
+  Optional<SeedStatus> seed() {
+    return resource.getStatus().seed;
+  }
+
+  /** Whether nothing was done to either side yet, as far as the journal knows. */
+  boolean needsPlan() {
+    return state().source().isEmpty()
+        || (seed().isEmpty()
+            && state().synthesizing().isEmpty()
+            && state().seeded().isEmpty()
+            && !state().hasReached(Phase.CATCH_UP));
+  }
+
+  /** Whether a run could do nothing, since the destination's volumes are not written. */
+  boolean isBlockedBySeed() {
+    return seed().filter(seed -> !seed.phase.isInstalled()).isPresent()
+        && !asksFor(MigrationRequest.ABORT);
+  }
+
+  /** A Service sends no client to pods that are not ready again, so the cutover must wait. */
+  private boolean isSeeding() {
+    return seed().filter(seed -> seed.phase != SeedPhase.COMPLETED).isPresent();
+  }
+
   boolean asksFor(MigrationRequest request) {
     return request().equals(Optional.of(request));
   }
@@ -68,7 +94,7 @@ record MigrationView(
           ? Optional.of(MigrationRequest.FINISH)
           : Optional.empty();
     }
-    return spec.cutover() && resource.hasFinalizer(MigrationReconciler.FINALIZER)
+    return spec.cutover() && !isSeeding() && resource.hasFinalizer(MigrationReconciler.FINALIZER)
         ? Optional.of(MigrationRequest.CUTOVER)
         : Optional.empty();
   }
@@ -87,6 +113,14 @@ record MigrationView(
           "CutOver",
           "the destination is in use; set finish to stay, or rollback to go back" + remarks());
     }
+    if (needsPlan() && !state().hasReached(Phase.WATCH_SOURCE)) {
+      return Assessment.no("Planning", "checking both sides");
+    }
+    if (isSeeding()) {
+      return Assessment.no(
+          VolumeSeeding.SEEDING,
+          "waiting for the destination's pods to be ready on their new data");
+    }
     if (state().phase().filter(phase -> phase.compareTo(Phase.STEADY) >= 0).isEmpty()) {
       return Assessment.no("Copying", "the destination is catching up");
     }
@@ -100,9 +134,13 @@ record MigrationView(
   /** The condition of a migration that is over. */
   Assessment ended() {
     return switch (outcome()) {
-      case DONE -> Assessment.yes("Finished", "the destination is in use; the source stays fenced");
+      case DONE ->
+          Assessment.yes(
+              "Finished", "the destination is in use; the source stays fenced" + unproved());
       case ROLLED_BACK ->
-          Assessment.yes("RolledBack", "the source is in use again; the destination stays fenced");
+          Assessment.yes(
+              "RolledBack",
+              "the source is in use again; the destination stays fenced" + unproved());
       case ABORTED ->
           Assessment.yes(
               "Aborted", "the source is in use; the destination keeps the data that it received");
@@ -127,6 +165,21 @@ record MigrationView(
         boxed(journal.writersWaitedMillis()),
         boxed(journal.rollbackWaitedMillis()),
         clients().map(MigrationView::describe));
+  }
+
+  private String unproved() {
+    return journal
+        .proof()
+        .filter(
+            proof ->
+                proof.equals(MigrationReport.INCOMPLETE_PROOF)
+                    || proof.equals(MigrationReport.FAILED_PROOF))
+        .map(
+            proof ->
+                "; the comparison of both sides' HashKV is "
+                    + proof
+                    + ", so check the members in use with 'lodestone inspect consistency'")
+        .orElse("");
   }
 
   private Optional<RemainingClients> clients() {

@@ -9,10 +9,10 @@ import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.MigrationResource;
 import io.lodestone.operator.job.JobChannel;
+import io.lodestone.operator.restore.WorkerMounts;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,11 +37,12 @@ public final class MigrationWorker {
   static final String KIND = "migration";
 
   private static final Logger LOG = LoggerFactory.getLogger(MigrationWorker.class);
-  private static final Path DIRECTORY = PodTemplates.DATA.resolve(KIND);
+
   private static final long TICK_MILLIS = 500;
 
   private final JobChannel job;
-  private final MigrationDirectory directory = new MigrationDirectory(DIRECTORY);
+  private final WorkerMounts mounts;
+  private final MigrationDirectory directory;
   private final Backoff backoff = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -52,6 +53,7 @@ public final class MigrationWorker {
   private long generation;
   private Optional<Future<Boolean>> rollback = Optional.empty();
   private boolean ended;
+  private boolean awaitsSeed;
 
   /** The result of the last attempt, until another one gets somewhere or the spec changes. */
   private Optional<Assessment> result = Optional.empty();
@@ -67,12 +69,23 @@ public final class MigrationWorker {
   private record Run(MigrationAttempt attempt, Future<Boolean> over, int phases) {}
 
   public MigrationWorker(JobChannel job) {
+    this(job, WorkerMounts.OF_POD);
+  }
+
+  MigrationWorker(JobChannel job, WorkerMounts mounts) {
     this.job = job;
+    this.mounts = mounts;
+    this.directory = new MigrationDirectory(folder(mounts));
+  }
+
+  /** Returns where the journal is. */
+  static Path folder(WorkerMounts mounts) {
+    return mounts.volume().resolve(KIND);
   }
 
   /** Returns true once the migration is over and reported, and false if it was stopped before. */
   public boolean run() throws IOException, InterruptedException {
-    PrivateFiles.createDirectories(DIRECTORY);
+    PrivateFiles.createDirectories(folder(mounts));
     MigrationTask task = job.task(MigrationTask.class);
     do {
       try {
@@ -111,23 +124,30 @@ public final class MigrationWorker {
       generation = resource.getMetadata().getGeneration();
       result = Optional.empty();
       failedRollback = Optional.empty();
-      nextAttemptNanos = System.nanoTime();
-      backoff.reset();
+      retryAtOnce();
     }
     MigrationView view = MigrationView.read(resource, directory);
     try {
       if (run.isPresent()) {
         steer(run.get(), view);
+      } else if (view.isBlockedBySeed()) {
+        result = Optional.empty();
+        retryAtOnce();
       } else if (!ended && System.nanoTime() - nextAttemptNanos >= 0) {
         MigrationAttempt attempt =
             new MigrationAttempt(
-                job.client(), resource.getSpec(), job.task(MigrationTask.class), DIRECTORY);
+                job.client(), resource.getSpec(), job.task(MigrationTask.class), mounts);
         run = Optional.of(new Run(attempt, attempt.start(view), view.journal().phases().size()));
       }
     } catch (LodestoneException | KubernetesClientException e) {
       result = Optional.of(Assessment.failure("MigrationFailed", e));
     }
     report(view);
+  }
+
+  private void retryAtOnce() {
+    nextAttemptNanos = System.nanoTime();
+    backoff.reset();
   }
 
   private void steer(Run current, MigrationView view) throws IOException, InterruptedException {
@@ -171,12 +191,18 @@ public final class MigrationWorker {
   private void collect(Run finished) throws IOException, InterruptedException {
     run = Optional.empty();
     plan = finished.attempt().plan().isEmpty() ? plan : finished.attempt().plan();
+    awaitsSeed = finished.attempt().awaitsSeed();
     nextAttemptNanos = System.nanoTime() + backoff.next().toNanos();
     try {
       ended = finished.over().get();
       result =
           Optional.of(
-              Assessment.yes("Planned", "the migration can succeed; set dryRun to false to start"));
+              awaitsSeed
+                  ? Assessment.no(
+                      VolumeSeeding.SEEDING,
+                      "waiting for the operator to write the destination's volumes; if that lasts, update the CRDs")
+                  : Assessment.yes(
+                      "Planned", "the migration can succeed; set dryRun to false to start"));
     } catch (ExecutionException e) {
       MigrationState state = MigrationState.of(directory.entriesIfBegun());
       ended = state.outcome().equals(Optional.of(MigrationOutcome.ABORTED));
@@ -191,7 +217,7 @@ public final class MigrationWorker {
     Assessment ready =
         ended ? view.ended() : failedRollback.or(() -> result).orElseGet(view::running);
     WorkerReport report =
-        new WorkerReport(generation, ready, plan, phase.map(view::progress), ended);
+        new WorkerReport(generation, ready, plan, phase.map(view::progress), ended, awaitsSeed);
     if (!reported.equals(Optional.of(report))) {
       job.report(report);
       reported = Optional.of(report);

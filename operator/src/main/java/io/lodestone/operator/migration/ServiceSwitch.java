@@ -8,6 +8,7 @@ import io.lodestone.migrate.ClientSwitch;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.migration.MigrationTask.Side;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,9 @@ import java.util.concurrent.TimeUnit;
 record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task)
     implements ClientSwitch {
   private static final long POLL_MILLIS = 100;
+
+  /** Covers the grace period of a pod, its start script, and cached DNS answers. */
+  private static final Duration RESTART_TIME = Duration.ofMinutes(3);
 
   /**
    * The Service's head start: nodes should follow it before the kubelets stop the pods. A client
@@ -53,6 +57,11 @@ record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationT
   @Override
   public void toSource() throws InterruptedException {
     move(task.destination(), task.source(), spec.rollbackJob());
+  }
+
+  @Override
+  public Duration restartTime() {
+    return task.source().pods().isEmpty() ? Duration.ZERO : RESTART_TIME;
   }
 
   private void move(Side from, Side to, Optional<String> job) throws InterruptedException {

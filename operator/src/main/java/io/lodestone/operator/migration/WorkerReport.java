@@ -10,10 +10,12 @@ import java.util.Optional;
  *
  * @param generation of the spec that {@code ready} refers to
  * @param ended whether the migration is over, and the clients are on the side that takes writes
+ * @param awaitsSeed whether the operator should write the destination's volumes
  */
 record WorkerReport(
     long generation,
     Assessment ready,
     List<String> plan,
     Optional<EtcdMigrationStatus.MoveProgress> progress,
-    boolean ended) {}
+    boolean ended,
+    boolean awaitsSeed) {}

@@ -53,7 +53,4 @@ record RestoreTask(
    * @param permit empty until every volume has the restored data ready
    */
   record Replacement(String name, boolean leavesEmpty, Optional<SwapPermit> permit) {}
-
-  /** Allows a worker to move the old data while the stopped StatefulSet has this generation. */
-  record SwapPermit(String statefulSet, long generation) {}
 }

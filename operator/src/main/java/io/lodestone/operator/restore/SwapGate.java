@@ -1,11 +1,9 @@
 package io.lodestone.operator.restore;
 
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.lodestone.api.FailureText;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.job.JobChannel;
-import io.lodestone.operator.restore.RestoreTask.SwapPermit;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -56,24 +54,7 @@ record SwapGate(JobChannel job, RestoreProgress progress) {
             .volume()
             .flatMap(RestoreTask.MemberVolume::replacement)
             .flatMap(RestoreTask.Replacement::permit);
-    permit.ifPresent(this::requireStillStopped);
+    permit.ifPresent(given -> given.requireStillStopped(job));
     return permit.isPresent();
-  }
-
-  private void requireStillStopped(SwapPermit permit) {
-    StatefulSet set =
-        job.client()
-            .resources(StatefulSet.class)
-            .inNamespace(job.namespace())
-            .withName(permit.statefulSet())
-            .require();
-    if (set.getMetadata().getGeneration() != permit.generation()
-        || set.getSpec().getReplicas() > 0
-        || set.getStatus().getReplicas() > 0) {
-      throw new ConditionException(
-          MemberStop.SWAP_INTERRUPTED,
-          "the StatefulSet " + permit.statefulSet() + " has changed, so its members may be running",
-          "the EtcdRestore's status says how to continue");
-    }
   }
 }

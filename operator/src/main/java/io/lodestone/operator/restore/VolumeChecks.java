@@ -48,17 +48,7 @@ public record VolumeChecks(
   private static Assessment forecast(References references, ClusterResource cluster) {
     try {
       MemberPods pods = references.memberPods(cluster).orElseThrow();
-      IntoVolumes usual =
-          new IntoVolumes(
-              pods.expectedMembers(),
-              DataFormat.ETCD,
-              Optional.empty(),
-              Optional.empty(),
-              false,
-              Optional.empty(),
-              Optional.of(ReplacePolicy.ALWAYS));
-      VolumeChecks checks =
-          new VolumeChecks(references, cluster, usual, DataVolume.of(pods, Optional.empty()));
+      VolumeChecks checks = ofPods(references, cluster, pods, pods.expectedMembers());
       checks.requireReplaceable();
       Assessment script = checks.assessStartScript();
       return script.holds()
@@ -67,6 +57,21 @@ public record VolumeChecks(
     } catch (LodestoneException e) {
       return Assessment.failure("InvalidSpec", e);
     }
+  }
+
+  /** Returns the checks for replacing the data of so many members, with the pods' own settings. */
+  public static VolumeChecks ofPods(
+      References references, ClusterResource cluster, MemberPods pods, int members) {
+    IntoVolumes usual =
+        new IntoVolumes(
+            members,
+            DataFormat.ETCD,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.of(ReplacePolicy.ALWAYS));
+    return new VolumeChecks(references, cluster, usual, DataVolume.of(pods, Optional.empty()));
   }
 
   private MemberPods pods() {

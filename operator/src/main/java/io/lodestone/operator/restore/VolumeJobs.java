@@ -1,24 +1,14 @@
 package io.lodestone.operator.restore;
 
-import io.fabric8.kubernetes.api.model.Affinity;
-import io.fabric8.kubernetes.api.model.AffinityBuilder;
-import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
-import io.fabric8.kubernetes.api.model.PodAntiAffinity;
-import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
-import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.control.OperatorContext;
-import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
@@ -37,7 +27,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Starts one Job for each volume of a StatefulSet that is restored. Confined to one reconciliation.
@@ -91,11 +80,8 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
     return spec().replace().isPresent();
   }
 
-  /** Sorts by time, and differs between two restores of the same name. */
   String replacementName() {
-    return resource.getMetadata().getCreationTimestamp().replaceAll("[-:]", "")
-        + "-"
-        + resource.name();
+    return MemberVolumes.replacementName(resource);
   }
 
   /**
@@ -217,21 +203,13 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
   private RestoreTask task(AccessSettings repository, Optional<SecretEntry> password, int ordinal) {
     MemberPods pods = volume().pods();
     EtcdRestoreStatus.RestorePoint point = resource.getStatus().point.orElseThrow();
-    ClusterSpec cluster =
-        new ClusterSpec(
-            spec()
-                .initialClusterToken()
-                .or(() -> volume().flag("initial-cluster-token"))
-                .orElse("etcd-cluster"),
-            IntStream.range(0, members())
-                .mapToObj(one -> new MemberSpec(pods.memberName(one), pods.peerUrls(one)))
-                .toList());
+    MemberVolumes volumes = new MemberVolumes(checks);
     RestoreTask.MemberVolume target =
         new RestoreTask.MemberVolume(
-            PodTemplates.DATA.resolve(volume().relativeDataDir(ordinal)).toString(),
+            volumes.dataDir(ordinal),
             format(),
             pods.memberName(ordinal),
-            cluster,
+            volumes.cluster(),
             spec().bumpRevision() ? bumpOf(point) : 0,
             spec().dropLeasedKeys(),
             spec().replace().map(any -> replacement(ordinal)),
@@ -247,7 +225,7 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
     return new RestoreTask.Replacement(
         replacementName(),
         ordinal >= members(),
-        resource.getStatus().swapGeneration.map(at -> new RestoreTask.SwapPermit(set, at)));
+        resource.getStatus().swapGeneration.map(at -> new SwapPermit(set, at)));
   }
 
   /** A point that an older operator chose has no bump, and its Jobs must agree with ours. */
@@ -264,47 +242,7 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
             Map.of(),
             password.map(entry -> Map.of(AccessSettings.PASSWORD, entry)).orElse(Map.of()));
     PodTemplateSpec pod = job.pod(RestoreWorker.KIND, List.of(repository, login));
-    PodTemplates.mountClaim(pod, volume().claimName(ordinal))
-        .setSubPath(volume().mount().getSubPath());
-    PodSpec members = volume().pods().set().getSpec().getTemplate().getSpec();
-    VolumeOwner owner = VolumeOwner.of(volume(), format(), spec().runAsUser());
-    if (replaces()) {
-      owner.applyToReplacing(pod);
-    } else {
-      owner.applyTo(pod);
-    }
-    placeLike(members, pod);
+    new MemberVolumes(checks).attach(pod, ordinal);
     return pod;
-  }
-
-  /**
-   * A volume may be bound to the node of its first pod, so the Jobs run where members may, and
-   * apart.
-   */
-  private static void placeLike(PodSpec members, PodTemplateSpec worker) {
-    worker.getSpec().setNodeSelector(members.getNodeSelector());
-    worker.getSpec().setTolerations(members.getTolerations());
-    LabelSelector siblings = new LabelSelector(List.of(), worker.getMetadata().getLabels());
-    List<WeightedPodAffinityTerm> apart =
-        Stream.of("kubernetes.io/hostname", "topology.kubernetes.io/zone")
-            .map(
-                key ->
-                    new WeightedPodAffinityTerm(
-                        new PodAffinityTermBuilder()
-                            .withTopologyKey(key)
-                            .withLabelSelector(siblings)
-                            .build(),
-                        100))
-            .toList();
-    worker
-        .getSpec()
-        .setAffinity(
-            new AffinityBuilder()
-                .withNodeAffinity(
-                    Optional.ofNullable(members.getAffinity())
-                        .map(Affinity::getNodeAffinity)
-                        .orElse(null))
-                .withPodAntiAffinity(new PodAntiAffinity(apart, List.of()))
-                .build());
   }
 }

@@ -5,10 +5,16 @@ import io.lodestone.operator.control.PodTemplates;
 import java.nio.file.Path;
 
 /** Where a worker finds its Secrets and its volume. Immutable. */
-record WorkerMounts(Path secrets, Path volume) {
-  static final WorkerMounts OF_POD = new WorkerMounts(SecretEntry.MOUNTED, PodTemplates.DATA);
+public record WorkerMounts(Path secrets, Path volume) {
+  public static final WorkerMounts OF_POD =
+      new WorkerMounts(SecretEntry.MOUNTED, PodTemplates.DATA);
 
   Path dataDirectory(RestoreTask.MemberVolume member) {
-    return volume.resolve(PodTemplates.DATA.relativize(Path.of(member.dataDir())));
+    return resolve(member.dataDir());
+  }
+
+  /** Returns where a path is that the operator has given for the pod's volume. */
+  public Path resolve(String path) {
+    return volume.resolve(PodTemplates.DATA.relativize(Path.of(path)));
   }
 }

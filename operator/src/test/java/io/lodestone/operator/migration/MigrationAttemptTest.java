@@ -18,6 +18,7 @@ import io.lodestone.migrate.leases.LeaseKeepAlive;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.crd.MigrationResource;
+import io.lodestone.operator.restore.WorkerMounts;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.FlakyTcpProxy;
@@ -99,6 +100,7 @@ final class MigrationAttemptTest {
       MigrationAttempt attempt = attempt(resource, link.endpoint());
 
       Future<Boolean> run = attempt.start(view(resource));
+      assertThat(view(resource).running().reason()).isEqualTo("Planning");
       while (!run.isDone()) {
         client.write(
             KVGrpc.getPutMethod(),
@@ -141,8 +143,9 @@ final class MigrationAttemptTest {
     return new MigrationAttempt(
         null,
         resource.getSpec(),
-        new MigrationTask("move", "uid", side(source.endpoints().get(0)), side(to)),
-        folder.resolve("migration"));
+        new MigrationTask(
+            "move", "uid", side(source.endpoints().get(0)), side(to), Optional.empty()),
+        new WorkerMounts(folder, folder));
   }
 
   private static MigrationTask.Side side(String endpoint) {

@@ -134,8 +134,22 @@ public final class DataReplacement {
 
   /** Moves nothing before the new data are complete. Fails with a hint if the member runs. */
   public void run(Writer writer) throws IOException, InterruptedException {
-    stage(Optional.empty(), staged -> writer.writeTo(staged.data()));
+    stage(writer);
     install();
+  }
+
+  /** Deletes staged data, so that others can be staged. Fails once the swap has begun. */
+  public void unstage() throws IOException {
+    if (Progress.STAGED.isBefore(progress()) || hasMovedData()) {
+      throw new LodestoneException(
+          "the old data were already moved to " + oldData(), "complete the replacement");
+    }
+    discardStaged();
+  }
+
+  /** Has the new data written, unless they are staged already. They outlast a crash. */
+  public void stage(Writer writer) throws IOException, InterruptedException {
+    stage(Optional.empty(), staged -> writer.writeTo(staged.data()));
   }
 
   /**
@@ -157,7 +171,7 @@ public final class DataReplacement {
   }
 
   /** Puts the old data aside, and the staged ones in their place. */
-  void install() throws IOException {
+  public void install() throws IOException {
     Progress progress = recordedProgress();
     if (progress.isBefore(Progress.STAGED)) {
       throw new LodestoneException(

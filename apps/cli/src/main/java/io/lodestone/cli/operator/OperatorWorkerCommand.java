@@ -8,6 +8,7 @@ import io.lodestone.cli.process.Program;
 import io.lodestone.operator.LodestoneOperator;
 import io.lodestone.operator.job.JobChannel;
 import io.lodestone.operator.migration.MigrationWorker;
+import io.lodestone.operator.migration.SeedWorker;
 import io.lodestone.operator.restore.RestoreWorker;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
 public final class OperatorWorkerCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
 
-  @Parameters(paramLabel = "KIND", description = "restore or migration")
+  @Parameters(paramLabel = "KIND", description = "restore, migration or seed")
   private WorkerKind kind = WorkerKind.RESTORE;
 
   @Option(
@@ -39,7 +40,8 @@ public final class OperatorWorkerCommand implements Callable<Integer> {
 
   private enum WorkerKind {
     RESTORE,
-    MIGRATION
+    MIGRATION,
+    SEED
   }
 
   @Override
@@ -48,6 +50,10 @@ public final class OperatorWorkerCommand implements Callable<Integer> {
       JobChannel job = new JobChannel(client, client.getNamespace(), name);
       if (kind == WorkerKind.RESTORE) {
         new RestoreWorker(job).run();
+        return ExitCodes.DONE;
+      }
+      if (kind == WorkerKind.SEED) {
+        new SeedWorker(job).run();
         return ExitCodes.DONE;
       }
       MigrationWorker worker = new MigrationWorker(job);

@@ -104,6 +104,15 @@ public final class BitnamiScripts {
         "livenessProbe.enabled=false");
   }
 
+  /** Returns the danger in restarting fenced members whose startup probe has this command. */
+  public Optional<Risk> fencedStartRisk(List<String> startupProbe) {
+    return riskIf(
+        isHealthCheck(startupProbe),
+        "ProbeKillsFencedMembers",
+        "the chart's startup probe fails on a fenced member, so its pod cannot restart",
+        "startupProbe.enabled=false");
+  }
+
   /** Whether a probe has the script that fails on any alarm, and on a wrong root password. */
   public static boolean isHealthCheck(List<String> probe) {
     return runs(probe, "healthcheck.sh");
