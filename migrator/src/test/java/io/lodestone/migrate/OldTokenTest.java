@@ -14,6 +14,7 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.OldToken;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -117,6 +118,29 @@ final class OldTokenTest {
       move.start(move.migration(true)).join();
 
       assertThat(raftIndex(move.fresh())).isLessThan(1_000);
+    }
+  }
+
+  @Test
+  void ignoresRaftIndexOfDestinationWithJwt() throws Exception {
+    String jwt =
+        "--auth-token=jwt,sign-method=HS256,priv-key="
+            + Files.writeString(folder.resolve("jwt"), "key");
+    try (Move move =
+        new Move(
+                sourceAtHighIndex(true),
+                EtcdRelease.of("3.5"),
+                1,
+                folder,
+                options -> options.withUser("root", "r"),
+                jwt)
+            .intoRunning()) {
+      enableAuthentication(move.destination());
+
+      assertThat(move.migration(false).plan())
+          .noneMatch(check -> check.name().equals("tokens"))
+          .noneMatch(check -> check.verdict() == PreflightCheck.Verdict.PROBLEM);
+      logIn(move.source).assertRefusedAt(move.destination().endpoints().get(0));
     }
   }
 

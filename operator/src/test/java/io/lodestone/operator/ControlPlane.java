@@ -17,6 +17,7 @@ import io.lodestone.testkit.Kubernetes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ final class ControlPlane implements AutoCloseable {
 
   ControlPlane(Path folder, String... moreControllers) throws Exception {
     this.folder = folder;
+    addHost("127.0.0.1", "localhost");
     etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
     try {
       kubernetes =
@@ -83,9 +85,27 @@ final class ControlPlane implements AutoCloseable {
 
   /** The settings of a client with the rights of a service account. */
   Config account(String namespace, String name) throws IOException, InterruptedException {
-    String token = kubectl("create token -n " + namespace + " " + name).strip();
-    return Config.fromKubeconfig(
-        Files.readString(kubernetes.kubeconfig()).replace("admins", token));
+    return Config.fromKubeconfig(kubeconfig(namespace, name));
+  }
+
+  /** The same as the content of a kubeconfig. */
+  String kubeconfig(String namespace, String account) throws IOException, InterruptedException {
+    String token = kubectl("create token -n " + namespace + " " + account).strip();
+    return Files.readString(kubernetes.kubeconfig()).replace("admins", token);
+  }
+
+  /** The option that keeps a JVM from looking up the names of pods outside. */
+  String hostsOption() {
+    return "-Djdk.net.hosts.file=" + folder.resolve("hosts");
+  }
+
+  /** Makes a name known to the JVMs that have {@link #hostsOption}. */
+  void addHost(String address, String name) throws IOException {
+    Files.writeString(
+        folder.resolve("hosts"),
+        address + " " + name + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
   }
 
   /** Runs kubectl as an administrator; the words of {@code line} have no spaces. */
@@ -150,16 +170,13 @@ final class ControlPlane implements AutoCloseable {
                 .replace("admins", kubectl("create token lodestone-operator").strip()));
     List<String> arguments = new ArrayList<>(List.of(own.toString()));
     arguments.addAll(List.of(namespaces));
-    // The names of pods must not be looked up outside.
-    Path hosts = Files.writeString(own.resolve("hosts"), "127.0.0.1 localhost");
+
     Map<String, String> environment = new HashMap<>(variables);
     environment.putAll(
         Map.of("KUBECONFIG", kubeconfig.toString(), "AWS_EC2_METADATA_DISABLED", "true"));
     return ChildProcess.start(
         JavaProgram.command(
-            OperatorProgram.class,
-            List.of("-Djdk.net.hosts.file=" + hosts),
-            arguments.toArray(String[]::new)),
+            OperatorProgram.class, List.of(hostsOption()), arguments.toArray(String[]::new)),
         environment,
         own.resolve("log"));
   }
