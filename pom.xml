@@ -464,6 +464,8 @@
             <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=${test.tmpdir} -Dlodestone.native=${project.build.directory}/native</argLine>
             <environmentVariables>
               <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+              <!-- No test may find the containers of the developer's own Docker engine. -->
+              <DOCKER_HOST>unix:///dev/null</DOCKER_HOST>
               <LODESTONE_WARM_UP>false</LODESTONE_WARM_UP>
               <!-- Go programs share the cores with many other processes. With these, etcd takes a quarter less processor time. -->
               <GOMAXPROCS>1</GOMAXPROCS>

@@ -92,6 +92,13 @@ final class KubeadmLab implements AutoCloseable {
         && debianPackage().isPresent();
   }
 
+  /** Returns where Docker's packages are unpacked. An installed Docker does not count. */
+  static Optional<Path> dockerFolder() {
+    return ProgramFolders.find("docker", "usr/sbin", "dockerd")
+        .filter(program -> program.endsWith("docker/usr/sbin/dockerd"))
+        .map(program -> program.resolve("../../..").normalize());
+  }
+
   private static Optional<Path> folderOf(String peer, String program) {
     return ProgramFolders.find(peer, "bin", program).map(Path::getParent);
   }
@@ -136,6 +143,7 @@ final class KubeadmLab implements AutoCloseable {
             "etcd=" + etcd.bin(),
             "kubernetes=" + folderOf("kubernetes", "kubeadm").orElseThrow(),
             "minio=" + folderOf("minio", "minio").orElseThrow(),
+            "docker=" + dockerFolder().orElse(FILES),
             "package=" + debianPackage().orElseThrow().getParent());
     return machines.computeIfAbsent(
         name, any -> new LabMachine(disk, boot, logs.resolve("transcript.txt")));

@@ -155,7 +155,7 @@ public record MachineSetup(
 
   private void install(StartHook hook) throws IOException, InterruptedException {
     RepairService.install(hook, cluster, environment);
-    steps.accept("installed " + hook.name() + ", which runs before each start of etcd");
+    steps.accept("installed " + hook.name() + ", which runs " + hook.occasion());
     keepFiles();
   }
 

@@ -6,11 +6,9 @@ import io.grpc.NameResolverProvider;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.lodestone.concurrent.Threads;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -53,8 +51,8 @@ public final class AnyHostResolverProvider extends NameResolverProvider {
   }
 
   /**
-   * Looks up the addresses of a host for gRPC, by asking the operating system. It does so at the
-   * start and whenever gRPC asks for a fresh answer. gRPC repeats failed lookups. Confined to the
+   * Looks up the addresses of a host for gRPC, through {@link HostLookup}. It does so at the start
+   * and whenever gRPC asks for a fresh answer. gRPC repeats failed lookups. Confined to the
    * channel's synchronization context, except for the lookup.
    */
   private static final class AnyHostResolver extends NameResolver {
@@ -107,7 +105,7 @@ public final class AnyHostResolverProvider extends NameResolverProvider {
       try {
         addresses =
             StatusOr.fromValue(
-                Arrays.stream(InetAddress.getAllByName(authority.substring(0, colon)))
+                HostLookup.addresses(authority.substring(0, colon)).stream()
                     .map(
                         address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                     .toList());

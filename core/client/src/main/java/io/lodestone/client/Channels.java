@@ -97,7 +97,7 @@ public final class Channels {
     }
     String target = AnyHostResolverProvider.target(endpoint.host(), endpoint.port());
     // Leaves out the port, since gRPC would take host and port for the name in the certificate.
-    return NettyChannelBuilder.forTarget(target).overrideAuthority(endpoint.host());
+    return NettyChannelBuilder.forTarget(target).overrideAuthority(endpoint.certifiedName());
   }
 
   private static SslContext sslContext(TlsOptions tls) {

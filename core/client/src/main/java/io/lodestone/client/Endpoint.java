@@ -91,7 +91,13 @@ public record Endpoint(String host, int port, boolean tls) {
 
   /** Whether gRPC's own resolver accepts the host's name. */
   boolean hasUsualName() {
-    return !host.contains("_");
+    return !host.contains("_") && !host.endsWith(HostLookup.DOMAIN);
+  }
+
+  /** Returns the name that the member's certificate must have; see {@link HostLookup}. */
+  String certifiedName() {
+    int end = host.lastIndexOf(HostLookup.AT);
+    return end > 0 && host.endsWith(HostLookup.DOMAIN) ? host.substring(0, end) : host;
   }
 
   // The generated equals and hashCode take a command tens of milliseconds to link.

@@ -88,7 +88,10 @@ public final class MetricsScraper {
     if (member.socket().isPresent()) {
       throw new IOException("metrics are not read through a Unix socket: " + member);
     }
-    URL url = new URL(member.tls() ? "https" : "http", member.host(), member.port(), path);
+    boolean lookedUp = member.host().endsWith(HostLookup.DOMAIN);
+    String address =
+        lookedUp ? HostLookup.addresses(member.host()).get(0).getHostAddress() : member.host();
+    URL url = new URL(member.tls() ? "https" : "http", address, member.port(), path);
     HttpURLConnection http = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
     http.setConnectTimeout(Math.toIntExact(options.connectTimeout().toMillis()));
     http.setReadTimeout(Math.toIntExact(options.callTimeout().toMillis()));
@@ -96,18 +99,18 @@ public final class MetricsScraper {
     if (http instanceof HttpsURLConnection https) {
       TlsOptions tls = options.tls();
       https.setSSLSocketFactory(tls.toSslContext().getSocketFactory());
-      if (tls.insecureSkipVerify() || tls.serverName().isPresent()) {
-        https.setHostnameVerifier((host, session) -> tls.insecureSkipVerify() || hasName(session));
+      if (tls.insecureSkipVerify() || tls.serverName().isPresent() || lookedUp) {
+        String name = tls.serverName().orElse(member.certifiedName());
+        https.setHostnameVerifier(
+            (host, session) -> tls.insecureSkipVerify() || hasName(session, name));
       }
     }
     return http;
   }
 
-  private boolean hasName(SSLSession session) {
+  private static boolean hasName(SSLSession session, String name) {
     try {
-      return CertificateNames.include(
-          (X509Certificate) session.getPeerCertificates()[0],
-          options.tls().serverName().orElseThrow());
+      return CertificateNames.include((X509Certificate) session.getPeerCertificates()[0], name);
     } catch (SSLPeerUnverifiedException e) {
       return false; // the caller reports that the name does not fit
     }

@@ -97,7 +97,7 @@ public final class QuorumProbe {
     }
     List<Callable<Boolean>> attempts = new ArrayList<>();
     try {
-      for (InetAddress address : InetAddress.getAllByName(member.host())) {
+      for (InetAddress address : HostLookup.addresses(member.host())) {
         for (int i = 0; i < ATTEMPTS; i++) {
           long pauseMillis = i * STAGGER_MILLIS;
           attempts.add(() -> connect(new InetSocketAddress(address, member.port()), pauseMillis));

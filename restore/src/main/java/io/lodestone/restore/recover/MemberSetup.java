@@ -71,7 +71,7 @@ record MemberSetup(
         setup.map().equals(HostMap.NONE)
             ? search.asKept(setup.with(EtcdTopology.withoutOutdated(setup.files(), machine)))
             : search.mapped(search.asKept(setup));
-    if (machine.root().equals(Path.of("/"))) {
+    if (machine.root().equals(Path.of("/")) && !found.installation.member().hasOwnNetwork()) {
       ListenAddresses.requireLocal(machine.hostName(), found.listenUrls);
     }
     MemberSetup complete = search.withEncryptionKeys(found);

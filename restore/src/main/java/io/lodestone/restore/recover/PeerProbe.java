@@ -7,13 +7,13 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.HostLookup;
 import io.lodestone.client.MetricsScraper;
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.etcdfile.db.MemberJson;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.MemberList;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -129,7 +129,7 @@ final class PeerProbe implements Peers, PeerSearch.Ports {
     }
     try {
       Endpoint endpoint = Endpoint.parse(url);
-      return Stream.of(InetAddress.getAllByName(endpoint.host()))
+      return HostLookup.addresses(endpoint.host()).stream()
           .anyMatch(address -> accepts(new InetSocketAddress(address, endpoint.port())));
     } catch (IOException | LodestoneException e) {
       return false; // The name of a lost machine may no longer resolve.

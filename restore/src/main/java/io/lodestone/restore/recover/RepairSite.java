@@ -111,7 +111,7 @@ final class RepairSite {
   String logCommand() {
     return isContainer()
         ? "'kubectl logs --previous " + machine.hostName() + "' or 'docker logs'"
-        : "'journalctl -u " + installation.member().name() + "'";
+        : "'" + installation.member().logCommand() + "'";
   }
 
   RecoveryRemedy rejoinRemedy() {
@@ -148,6 +148,12 @@ final class RepairSite {
    * stay.
    */
   void recordStart(DataCondition data) throws IOException {
+    if (!installation.platform().checksEveryStart()) {
+      // A recovery by hand may change the cluster before the next check, so these facts would
+      // mislead it.
+      recordRunning();
+      return;
+    }
     List<MemberList.Entry> members = membersOf(data);
     recordStart(
         Optional.of(
@@ -165,7 +171,7 @@ final class RepairSite {
 
   /** Records that a running member has data, which cannot be read safely. */
   void recordRunning() throws IOException {
-    if (journal.seen().isEmpty()) {
+    if (journal.seen().isEmpty() || !installation.platform().checksEveryStart()) {
       recordStart(Optional.of(new RepairJournal.Seen(now(), 0, 0, 0, List.of())));
     }
   }

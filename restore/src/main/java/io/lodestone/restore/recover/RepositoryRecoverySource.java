@@ -5,6 +5,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.client.HostLookup;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
@@ -53,6 +54,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A repository, as the source of a recovery. Confined to one thread. */
 final class RepositoryRecoverySource extends RecoverySource {
@@ -328,7 +330,12 @@ final class RepositoryRecoverySource extends RecoverySource {
     } catch (CorruptDataException | TruncatedDataException | MissingObjectException e) {
       listener.warning("cannot read the backup's list of members: " + e.getMessage());
     }
-    return members.isEmpty() ? configured : urlsOf(members);
+    // No member list has the name under which the settings know a container.
+    Stream<String> containers =
+        configured.stream().filter(url -> url.contains(HostLookup.DOMAIN + ":"));
+    return members.isEmpty()
+        ? configured
+        : Stream.concat(urlsOf(members).stream(), containers).toList();
   }
 
   @Override

@@ -142,6 +142,7 @@ public final class StartupRepair {
       listener.planning(data.detail());
       RepairThrottle throttle = new RepairThrottle(site, data.detail(), backup, listener);
       if (site.isContainer()) {
+        throttle.requireDue();
         return repair(Optional.empty(), throttle, access, backup, listener);
       }
       try (StateDirectory state =
@@ -152,7 +153,14 @@ public final class StartupRepair {
                   "rerun the command that started it")
               .remediedBy(RecoveryRemedy.UNDO);
         }
-        return repair(Optional.of(state), throttle, access, backup, listener);
+        throttle.requireDue();
+        Installation member = starting.installation();
+        return member
+            .platform()
+            .whileStopped(
+                machine,
+                member,
+                () -> repair(Optional.of(state), throttle, access, backup, listener));
       }
     }
   }
@@ -213,7 +221,6 @@ public final class StartupRepair {
       RepairBackup backup,
       RecoveryListener listener)
       throws IOException, InterruptedException {
-    throttle.requireDue();
     try {
       site.load();
       endAttempt(backup, listener);

@@ -55,7 +55,7 @@ final class MachineOptions {
 
   @Option(
       names = "--installation",
-      paramLabel = "kubeadm|UNIT",
+      paramLabel = "kubeadm|UNIT|CONTAINER",
       description = "which member, if a machine has several")
   private Optional<String> installation = Optional.empty();
 

@@ -11,6 +11,7 @@ import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.RevisionBump;
+import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.leases.LeaseRules;
 import io.lodestone.server.DataDirectorySink;
@@ -252,6 +253,13 @@ public final class RestoreTargetOptions {
       }
     }
     return lines;
+  }
+
+  /** Lines about an installed etcd that would not find what was written. */
+  List<String> placementHints() throws InterruptedException {
+    return dataDir.isEmpty()
+        ? List.of()
+        : new PlacementHint(dataDir.get(), written()).lines(Machine.local());
   }
 
   /** etcd listens on addresses, not on names. */

@@ -160,7 +160,7 @@ public final class InitCommand implements Callable<Integer> {
 
   @Option(
       names = "--installation",
-      paramLabel = "kubeadm|UNIT",
+      paramLabel = "kubeadm|UNIT|CONTAINER",
       description = "which member, if this machine has several")
   private Optional<String> installation = Optional.empty();
 

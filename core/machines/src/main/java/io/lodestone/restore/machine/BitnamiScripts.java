@@ -5,7 +5,9 @@ import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -73,6 +75,36 @@ public final class BitnamiScripts {
   /** Whether a container's command leaves the start to the scripts. An empty one does. */
   public static boolean isEntrypoint(List<String> command) {
     return command.isEmpty() || command.contains(FOLDER + "entrypoint.sh");
+  }
+
+  /** Whether a container's whole command is the image's, which starts a member. */
+  static boolean startsEtcd(EtcdLaunch container) {
+    return container.command().equals(List.of(FOLDER + "entrypoint.sh", FOLDER + "run.sh"));
+  }
+
+  /**
+   * Returns how such a container starts etcd; empty if it may have other scripts or a configuration
+   * file.
+   */
+  static Optional<EtcdLaunch> predictLaunch(EtcdLaunch container, List<String> mountPoints) {
+    Map<String, String> variables = new HashMap<>(container.variables());
+    variables.values().removeIf(String::isEmpty);
+    variables.putIfAbsent("ETCD_LISTEN_CLIENT_URLS", "http://0.0.0.0:2379");
+    variables.putIfAbsent("ETCD_ADVERTISE_CLIENT_URLS", "http://127.0.0.1:2379");
+    // Some releases of the scripts ignore any other value.
+    String data = "/bitnami/etcd/data";
+    boolean certain =
+        startsEtcd(container)
+            && variables.getOrDefault("ETCD_DATA_DIR", data).equals(data)
+            && variables.keySet().stream().noneMatch(name -> name.matches("ETCD_(CFG|CONF)_.*"))
+            && mountPoints.stream()
+                .noneMatch(path -> path.matches("/opt/bitnami/(scripts|etcd/conf).*"));
+    variables.put("ETCD_DATA_DIR", data);
+    return certain
+        ? Optional.of(
+            new EtcdLaunch(
+                List.of("etcd"), variables, container.user(), container.workingDirectory()))
+        : Optional.empty();
   }
 
   /** Returns the danger in starting so many members while none of them runs. */

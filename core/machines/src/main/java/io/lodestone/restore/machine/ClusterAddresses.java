@@ -15,8 +15,17 @@ import java.util.stream.Stream;
 record ClusterAddresses(Set<String> addresses) {
   /** Takes client and peer URLs, with or without their schemes. */
   static ClusterAddresses of(Collection<String> urls) {
+    // Containers of different clusters advertise the same URLs, so only their names tell them
+    // apart.
+    List<String> containers =
+        urls.stream().filter(url -> url.contains(DockerHostLookup.SUFFIX + ":")).toList();
     return new ClusterAddresses(
-        urls.stream().map(ClusterAddresses::address).collect(Collectors.toUnmodifiableSet()));
+        (containers.isEmpty() ? urls : containers)
+            .stream().map(ClusterAddresses::address).collect(Collectors.toUnmodifiableSet()));
+  }
+
+  ClusterAddresses withoutLoopback() {
+    return of(addresses.stream().filter(address -> !address.startsWith("localhost:")).toList());
   }
 
   /** Returns the cluster that a member's settings would found. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 record EtcdProcess(EtcdLaunch launch, String unit, List<Long> ancestry, Instant startedAt) {
   private static final Pattern UNIT =
       Pattern.compile("(?m)^\\d+:(?:name=systemd)?:(?!.*/user@).*/([^/\\n]+\\.service)$");
-  private static final Pattern WRAPPER = Pattern.compile("(ba|da|a|z|k)?sh|su|sudo|runuser|flock");
+  private static final Pattern WRAPPER =
+      Pattern.compile("(ba|da|a|z|k)?sh|su|sudo|runuser|flock|tini|(docker|dumb)-init");
   private static final int MAX_WRAPPERS = 8;
   private static final int MILLIS_PER_TICK = 10;
 
@@ -67,6 +69,55 @@ record EtcdProcess(EtcdLaunch launch, String unit, List<Long> ancestry, Instant 
         Instant.ofEpochSecond(number(machine.resolve("/proc/stat"), "btime ") + 1)
             .plusMillis(MILLIS_PER_TICK * number(folder.resolve("stat"), ".*\\) (?:\\S+ ){19}"));
     return Optional.of(new EtcdProcess(launch, unit.group(1), ancestry(machine, id), startedAt));
+  }
+
+  /**
+   * Maps the id of each etcd member's process, and those of its wrappers, to the former. Includes
+   * containers.
+   */
+  static Map<Long, Long> byAncestor(Machine machine) throws IOException {
+    Map<Long, Long> found = new HashMap<>();
+    for (long id : machine.processes("etcd", List.of())) {
+      try {
+        if (new EtcdLaunch(
+                strings(machine.resolve("/proc/" + id + "/cmdline")),
+                Map.of(),
+                Optional.empty(),
+                "/")
+            .runsEtcd()) {
+          ancestry(machine, id).forEach(ancestor -> found.put(ancestor, id));
+        }
+      } catch (IOException e) {
+        LoggerFactory.getLogger(EtcdProcess.class)
+            .atDebug()
+            .setCause(e)
+            .log("an etcd process has ended");
+      }
+    }
+    return found;
+  }
+
+  /** Returns how etcd runs below a container's first process, with the container's paths. */
+  static Optional<EtcdLaunch> launchInContainer(Machine machine, long first) throws IOException {
+    Long id = byAncestor(machine).get(first);
+    if (id == null) {
+      return Optional.empty();
+    }
+    Path folder = machine.resolve("/proc/" + id);
+    try {
+      return Optional.of(
+              new EtcdLaunch(
+                  strings(folder.resolve("cmdline")),
+                  variables(strings(folder.resolve("environ"))),
+                  Optional.of(number(folder.resolve("status"), "Uid:\\s*"))
+                      .filter(uid -> uid != 0)
+                      .map(String::valueOf),
+                  Files.readSymbolicLink(folder.resolve("cwd")).toString()))
+          // A process that is ending shows no variables, while Docker always sets some.
+          .filter(launch -> launch.runsEtcd() && !launch.variables().isEmpty());
+    } catch (IOException e) {
+      return Optional.empty(); // It has ended, or is not readable. The caller has other sources.
+    }
   }
 
   /** Parses entries of the form {@code NAME=VALUE}. */

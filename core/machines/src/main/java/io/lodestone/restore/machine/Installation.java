@@ -47,7 +47,8 @@ public record Installation(
     /**
      * Only a control plane runs here. Its etcd is elsewhere, and its data directory stays empty.
      */
-    EXTERNAL;
+    EXTERNAL,
+    DOCKER;
 
     @Override
     public String toString() {

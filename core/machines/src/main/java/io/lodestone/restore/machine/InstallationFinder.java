@@ -115,7 +115,7 @@ public final class InstallationFinder {
   /** Whether the members here are only retired ones, or of other clusters than the API server's. */
   private boolean hasLeftThisMachine(List<String> apiServerEndpoints)
       throws IOException, InterruptedException {
-    Members members = scan(Optional.empty());
+    Members members = scan(Optional.empty(), name -> true);
     boolean elsewhere =
         !Collections.disjoint(
             cluster.addresses(), ClusterAddresses.of(apiServerEndpoints).addresses());
@@ -143,7 +143,7 @@ public final class InstallationFinder {
 
   /** Returns all members that can be described, of any cluster. */
   public List<MemberDescription> all() throws IOException, InterruptedException {
-    return scan(Optional.empty()).described();
+    return scan(Optional.empty(), name -> true).described();
   }
 
   /** Returns those of them that have one of the cluster's URLs. */
@@ -151,11 +151,22 @@ public final class InstallationFinder {
     return all().stream().filter(cluster::includes).toList();
   }
 
-  private Members scan(Optional<String> named) throws IOException, InterruptedException {
+  /**
+   * @param wanted says which members of a {@linkplain Platform#isSecondary secondary} platform
+   *     count beside others
+   */
+  private Members scan(Optional<String> named, Predicate<String> wanted)
+      throws IOException, InterruptedException {
     MachineScan scan = new MachineScan(machine, named);
     Members members = new Members(new ArrayList<>(), new LinkedHashMap<>());
     for (Platform platform : Platforms.all()) {
+      boolean yields =
+          platform.isSecondary()
+              && !(members.described().isEmpty() && members.failures().isEmpty());
       for (String name : platform.names(scan)) {
+        if (yields && !wanted.test(name)) {
+          continue;
+        }
         if (named.isEmpty()
             || name.equals(named.get())
             || name.equals(UnitFile.withSuffix(named.get()))) {
@@ -177,7 +188,7 @@ public final class InstallationFinder {
 
   private Optional<MemberDescription> choose(Optional<String> named)
       throws IOException, InterruptedException {
-    Members members = scan(named);
+    Members members = scan(named, name -> InstallationRecord.read(machine, name).isPresent());
     List<MemberDescription> found = members.described();
     // The member that cannot be described may be the one that is meant.
     if (!members.failures().isEmpty() && found.stream().noneMatch(cluster::includes)) {

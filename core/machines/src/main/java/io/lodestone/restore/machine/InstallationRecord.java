@@ -39,7 +39,8 @@ public record InstallationRecord(
     List<String> variables,
     Optional<String> user,
     String workingDirectory,
-    List<StartFile> startFiles) {
+    List<StartFile> startFiles,
+    Optional<DockerContainer> container) {
   public static final String FOLDER = "/var/lib/lodestone-recover/installations-1";
 
   private static final RecordCodec CODEC = new RecordCodec(Map.of(), Map.of());
@@ -91,7 +92,10 @@ public record InstallationRecord(
                 .toList(),
             launch.user(),
             launch.workingDirectory(),
-            digests(machine, member.startFiles()));
+            digests(machine, member.startFiles()),
+            installation.member() instanceof DockerService service
+                ? Optional.of(service.container())
+                : Optional.empty());
     if (!read(machine, member.name()).equals(Optional.of(present))) {
       FileOwners.createOpenDirectories(machine.resolve("/var/lib"));
       PrivateFiles.createDirectories(machine.resolve(FOLDER));
@@ -122,6 +126,14 @@ public record InstallationRecord(
           .log("ignoring an unreadable installation record");
       return Optional.empty();
     }
+  }
+
+  /** Returns the machine's readable records. */
+  static List<InstallationRecord> all(Machine machine) throws IOException {
+    return machine.list(FOLDER).stream()
+        .filter(file -> file.endsWith(".json"))
+        .flatMap(file -> read(machine, file.replaceFirst("\\.json$", "")).stream())
+        .toList();
   }
 
   EtcdLaunch launch() {

@@ -1,5 +1,6 @@
 package io.lodestone.restore.machine;
 
+import com.google.common.collect.Streams;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
@@ -11,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The automatic repair of a unit, as any release or a person has installed it. Immutable. */
+/**
+ * The automatic repair of a unit or container, as any release or a person has installed it.
+ * Immutable.
+ */
 @NullMarked
 public record InstalledRepair(Machine machine, String etcdUnit) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -33,7 +36,10 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
 
   /** Finds the units that have the drop-in, or have started unchecked. */
   public static List<InstalledRepair> on(Machine machine) throws IOException {
-    return Stream.concat(machine.list(RepairUnit.FOLDER).stream(), UnitFile.names(machine).stream())
+    return Streams.concat(
+            machine.list(RepairUnit.FOLDER).stream(),
+            UnitFile.names(machine).stream(),
+            ContainerWatcher.watchedOn(machine).stream())
         .map(name -> new InstalledRepair(machine, name.replaceFirst("\\.d$", "")))
         .distinct()
         .filter(repair -> repair.hasDropIn() || repair.wasSkipped())
@@ -41,7 +47,12 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
   }
 
   private boolean hasDropIn() {
-    return machine.find(RepairUnit.FOLDER + etcdUnit + RepairUnit.DROP_IN).isPresent();
+    return machine.find(RepairUnit.FOLDER + etcdUnit + RepairUnit.DROP_IN).isPresent()
+        || isWatched();
+  }
+
+  private boolean isWatched() {
+    return machine.find(RepairUnit.FOLDER + ContainerWatcher.dropIn(etcdUnit)).isPresent();
   }
 
   private boolean wasSkipped() {
@@ -51,7 +62,7 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
   /** Fails with a hint unless the repair would run now. Starts its program, but checks no data. */
   public void requireWorking(SettingsCheck settings) throws IOException, InterruptedException {
     if (hasDropIn()) {
-      String name = RepairUnit.nameFor(etcdUnit);
+      String name = isWatched() ? ContainerWatcher.unitOf(etcdUnit) : RepairUnit.nameFor(etcdUnit);
       UnitFile unit =
           UnitFile.read(machine, name).orElseThrow(() -> reinstall(name + " is missing or masked"));
       requireProgram(unit);
@@ -64,8 +75,11 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
                   flags.get("cluster"),
                   unit.environment())
               : List.of();
-      Installation unused =
+      Installation member =
           new InstallationFinder(machine).forCluster(endpoints).find(Optional.of(etcdUnit));
+      if (isWatched() && !ContainerWatcher.isWatching(machine, unit, member)) {
+        throw reinstall(name + " is not running, or guards another data directory");
+      }
     }
     requireLastCheckRan();
   }

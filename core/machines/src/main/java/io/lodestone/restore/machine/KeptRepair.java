@@ -16,6 +16,11 @@ public final class KeptRepair {
 
   /** Whether this is a drop-in that was deleted on the machine, to turn the repair off. */
   public static boolean isTurnedOff(Machine machine, KeptFile file) throws IOException {
+    Optional<String> container = ContainerWatcher.containerOf(file.path());
+    if (container.isPresent()) {
+      return machine.find(file.path()).isEmpty()
+          && machine.find(RepairUnit.FOLDER + ContainerWatcher.unitOf(container.get())).isPresent();
+    }
     Optional<String> unit = KeptUnits.unitOf(file.path());
     return file.path().endsWith(RepairUnit.DROP_IN)
         && unit.isPresent()
@@ -28,6 +33,12 @@ public final class KeptRepair {
   public static Optional<String> missingUnit(
       Machine machine, Installation installation, List<KeptFile> kept) {
     String member = installation.member().name();
+    if (kept.stream()
+        .anyMatch(
+            file -> file.path().equals(RepairUnit.FOLDER + ContainerWatcher.dropIn(member)))) {
+      return Optional.of(RepairUnit.FOLDER + ContainerWatcher.unitOf(member))
+          .filter(path -> machine.find(path).isEmpty());
+    }
     return kept.stream()
             .anyMatch(file -> file.path().equals(RepairUnit.FOLDER + member + RepairUnit.DROP_IN))
         ? Optional.of(unitPath(member)).filter(path -> machine.find(path).isEmpty())

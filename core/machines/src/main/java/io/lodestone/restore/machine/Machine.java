@@ -9,12 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -110,6 +113,13 @@ public record Machine(Path root, String hostName, Optional<Path> preview) {
 
   Outcome run(Map<String, String> variables, String name, String... arguments)
       throws IOException, InterruptedException {
+    return run(Optional.empty(), variables, name, arguments);
+  }
+
+  /** Kills the program after the timeout, if there is one. */
+  Outcome run(
+      Optional<Duration> timeout, Map<String, String> variables, String name, String... arguments)
+      throws IOException, InterruptedException {
     Path program =
         program(name)
             .orElseThrow(
@@ -121,6 +131,11 @@ public record Machine(Path root, String hostName, Optional<Path> preview) {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putAll(variables);
     Process process = builder.start();
+    timeout.ifPresent(
+        limit ->
+            CompletableFuture.delayedExecutor(
+                    limit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(process.toHandle()::destroyForcibly));
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Outcome(Lists.asList(name, arguments), process.waitFor(), output);

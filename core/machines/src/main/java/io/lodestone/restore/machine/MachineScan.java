@@ -15,12 +15,14 @@ public final class MachineScan {
   private static final Pattern MEMBER_UNIT = Pattern.compile("etcd|k3s|rke2|k0s|lodestone-store");
 
   private final Machine machine;
+  private final Optional<String> named;
   private final Map<String, UnitFile> units = new TreeMap<>();
   private final List<EtcdProcess> processes;
 
   /** Reads only the named unit, if a name is given. */
   MachineScan(Machine machine, Optional<String> named) throws IOException {
     this.machine = machine;
+    this.named = named;
     this.processes = EtcdProcess.on(machine);
     for (String name :
         named.isPresent() ? Set.of(UnitFile.withSuffix(named.get())) : UnitFile.names(machine)) {
@@ -37,6 +39,10 @@ public final class MachineScan {
 
   public Machine machine() {
     return machine;
+  }
+
+  Optional<String> named() {
+    return named;
   }
 
   List<EtcdProcess> processes() {

@@ -154,6 +154,28 @@ public record MemberDescription(
     return new MemberDescription(name, installation, launch, settings, paths, files, observed);
   }
 
+  /** For a member whose advertised URL is of no use on its machine. */
+  MemberDescription reachedAt(String endpoint) {
+    Installation.ClientAccess access = installation.access();
+    Installation reached =
+        new Installation(
+            installation.kind(),
+            installation.name(),
+            installation.peerUrls(),
+            installation.dataDirectory(),
+            installation.walDirectory(),
+            installation.user(),
+            new Installation.ClientAccess(
+                endpoint,
+                access.caFile(),
+                access.certificateFile(),
+                access.keyFile(),
+                access.selfSigned()),
+            installation.member(),
+            installation.dependents());
+    return new MemberDescription(name, reached, launch, settings, paths, startFiles, observed);
+  }
+
   MemberDescription asObserved() {
     return new MemberDescription(name, installation, launch, settings, paths, startFiles, true);
   }
@@ -167,7 +189,9 @@ public record MemberDescription(
 
   /** Whether one of these client or peer URLs is this member's. */
   public boolean hasAnyUrl(Collection<String> urls) {
-    return ClusterAddresses.of(urls).includes(this);
+    ClusterAddresses cluster = ClusterAddresses.of(urls);
+    return (installation.member().hasOwnNetwork() ? cluster.withoutLoopback() : cluster)
+        .includes(this);
   }
 
   /** Whether the member would drop all others when it starts. */

@@ -83,6 +83,32 @@ public interface Platform {
     throw installation.refusal(Operation.AUTO_REPAIR);
   }
 
+  /** Whether that hook runs before every start, and not only after a failure. */
+  default boolean checksEveryStart() {
+    return true;
+  }
+
+  /** Changes a member's data. */
+  interface Repair<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Keeps the member down during an automatic repair. One that waits for its hook is down already.
+   */
+  default <T> T whileStopped(Machine machine, Installation installation, Repair<T> repair)
+      throws IOException, InterruptedException {
+    return repair.run();
+  }
+
+  /**
+   * Whether its members, unless named or backed up, count only where the platforms before it have
+   * none.
+   */
+  default boolean isSecondary() {
+    return false;
+  }
+
   /** Whether the data are in the format of Lodestone's store instead of etcd's. */
   default boolean usesStoreFormat() {
     return false;

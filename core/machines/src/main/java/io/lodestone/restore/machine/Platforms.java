@@ -20,6 +20,7 @@ public final class Platforms {
       case STORE -> new StorePlatform();
       case CONTAINER -> new InitContainerPlatform();
       case EXTERNAL -> new ControlPlanePlatform();
+      case DOCKER -> new DockerPlatform();
     };
   }
 

@@ -100,16 +100,20 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
         "ExecStart=/bin/bash "
             + AgentUnit.argument(Path.of(FOLDER, guardName()))
             + " "
-            + agent.stableLauncher()
-            + " recover --if-needed --installation "
-            + AgentUnit.quoted(etcdUnit)
-            + " --config "
-            + AgentUnit.argument(agent.settings())
-            + " --cluster "
-            + AgentUnit.quoted(cluster),
+            + checkCommand(agent, etcdUnit, cluster),
         "OOMPolicy=continue",
         "NoNewPrivileges=true",
         "");
+  }
+
+  static String checkCommand(AgentUnit agent, String member, String cluster) throws IOException {
+    return agent.stableLauncher()
+        + " recover --if-needed --installation "
+        + AgentUnit.quoted(member)
+        + " --config "
+        + AgentUnit.argument(agent.settings())
+        + " --cluster "
+        + AgentUnit.quoted(cluster);
   }
 
   private String dropInText(String restart) {
@@ -130,7 +134,11 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   }
 
   private void write(String name, String text) throws IOException {
-    Path file = agent.machine().resolve(FOLDER + name);
+    write(agent.machine(), name, text);
+  }
+
+  static void write(Machine machine, String name, String text) throws IOException {
+    Path file = machine.resolve(FOLDER + name);
     FileOwners.createOpenDirectories(DurableFiles.parent(file));
     DurableFiles.replace(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

@@ -10,11 +10,13 @@ import java.util.List;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
+  @JsonSubTypes.Type(value = DockerService.class, name = "docker"),
   @JsonSubTypes.Type(value = ExternalEtcd.class, name = "external"),
   @JsonSubTypes.Type(value = StaticPod.class, name = "static-pod"),
   @JsonSubTypes.Type(value = SystemdService.class, name = "systemd")
 })
-public sealed interface Service permits ContainerService, ExternalEtcd, StaticPod, SystemdService {
+public sealed interface Service
+    permits ContainerService, DockerService, ExternalEtcd, StaticPod, SystemdService {
   /** What a plan calls it. */
   String describe();
 
@@ -37,4 +39,14 @@ public sealed interface Service permits ContainerService, ExternalEtcd, StaticPo
 
   /** Returns the command line that it is set up with; empty if its manifest or unit is missing. */
   List<String> command(Machine machine) throws IOException;
+
+  /** Returns the command that shows its log. */
+  default String logCommand() {
+    return "journalctl -u " + name();
+  }
+
+  /** Whether the addresses that it listens on, loopback included, are not the machine's. */
+  default boolean hasOwnNetwork() {
+    return false;
+  }
 }

@@ -7,6 +7,11 @@ public interface StartHook {
   /** What a report calls it. */
   String name();
 
+  /** Says when it runs, for a report. */
+  default String occasion() {
+    return "before each start of etcd";
+  }
+
   /** Has the program and the settings that the repair uses. */
   AgentUnit agent();
 

@@ -1,0 +1,101 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.api.LodestoneException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A Docker container. If a unit runs it, that unit stops and starts it. Immutable. */
+public record DockerService(DockerContainer container, boolean wanted) implements Service {
+  @Override
+  public String name() {
+    return container.name();
+  }
+
+  @Override
+  public String describe() {
+    return "container " + name() + container.unit().map(unit -> " (" + unit + ")").orElse("");
+  }
+
+  @Override
+  public boolean hasOwnNetwork() {
+    return !container.hostNetwork();
+  }
+
+  private Optional<SystemdService> unit() {
+    return container.unit().map(unit -> new SystemdService(unit, Optional.empty(), wanted));
+  }
+
+  @Override
+  public void stop(Machine machine) throws IOException, InterruptedException {
+    DockerEngine engine = new DockerEngine(machine);
+    engine.requireRunning();
+    if (unit().isPresent()) {
+      unit().get().stop(machine);
+    }
+    if (engine.inspect(name()).filter(InspectedContainer::isRunning).isPresent()) {
+      engine.run("stop", "--", name());
+    }
+  }
+
+  /**
+   * Creates the container first if it was removed. A new volume adopts the files in its directory.
+   */
+  @Override
+  public void start(Machine machine) throws IOException, InterruptedException {
+    if (unit().isPresent()) {
+      unit().get().start(machine);
+      return;
+    }
+    DockerEngine engine = new DockerEngine(machine);
+    engine.requireRunning();
+    if (engine.inspect(name()).isEmpty() && container.compose().isPresent()) {
+      container.compose().get().create(engine);
+    }
+    requireSameMounts(engine);
+    engine.run("start", "--", name());
+  }
+
+  /** A compose file may depend on variables of the shell in which it was first used. */
+  private void requireSameMounts(DockerEngine engine) throws IOException, InterruptedException {
+    Optional<InspectedContainer> present = engine.inspect(name());
+    List<DockerContainer.Mount> expected =
+        container.mounts().stream()
+            .filter(
+                mount ->
+                    mount
+                        .source()
+                        .filter(path -> !DockerContainer.isAnonymousVolume(path))
+                        .isPresent())
+            .toList();
+    if (present.isEmpty() || !present.get().mounts(engine).containsAll(expected)) {
+      throw new LodestoneException(
+          describe() + " is missing or has other mounts than planned, so it was not started",
+          "create it with "
+              + expected.stream()
+                  .map(mount -> mount.source().orElseThrow() + " at " + mount.target())
+                  .collect(Collectors.joining(", "))
+              + ", and run the command again to resume");
+    }
+  }
+
+  @Override
+  public String recentLog(Machine machine) throws IOException, InterruptedException {
+    return unit().isPresent()
+        ? unit().get().recentLog(machine)
+        : new DockerEngine(machine).recentLog(name());
+  }
+
+  @Override
+  public String logCommand() {
+    return unit().map(Service::logCommand).orElse("docker logs " + name());
+  }
+
+  @Override
+  public List<String> command(Machine machine) {
+    return InstallationRecord.read(machine, name())
+        .map(InstallationRecord::command)
+        .orElse(List.of());
+  }
+}

@@ -1,0 +1,214 @@
+package io.lodestone.restore.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.json.JsonMappers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A script replays the shortened answer of a real engine. The command line's DockerTest runs that
+ * engine.
+ */
+final class DockerPlatformTest extends PlatformContract {
+  private static final String NAME = "app-etcd-1";
+  private static final String VOLUME = "/var/lib/docker/volumes/app_etcd_data/_data";
+  private static final String VARIABLES =
+      "ETCD_NAME=cp1 ETCD_DATA_DIR=/bitnami/etcd/data ETCD_ADVERTISE_CLIENT_URLS=http://etcd:2379 ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379";
+
+  private FolderMachine host;
+  private ObjectNode inspected;
+
+  @Override
+  Fixture install(FolderMachine empty) throws IOException {
+    host = empty;
+    host.program(
+        "/usr/bin/docker",
+        """
+        cd "${0%%/usr/*}/run" || exit
+        case $1 in
+          ps) [ ! -e container ] || echo fdd171f0a177 ;;
+          container) cat container || { echo 'Error: No such container'; exit 1; } ;;
+          volume) echo '{"Driver": "local", "Mountpoint": "%s", "Options": null}' ;;
+          stop) sed -i 's/"Running":true/"Running":false/; s/"Pid":70/"Pid":0/' container ;;
+          start) sed -i 's/"Running":false/"Running":true/; s/"Pid":0/"Pid":70/' container ;;
+        esac
+        """
+            .formatted(VOLUME));
+    host.unit("/usr/lib/systemd/system/docker.service", "ExecStart=/usr/sbin/dockerd");
+    host.write("/run/docker.sock", "");
+    host.write(
+        "/srv/app/compose.yaml",
+        "services:\r\n  etcd:\r\n    env_file:\r\n      - './etcd.env'\r\n");
+    host.write("/srv/app/etcd.env", "ETCD_NAME=cp1\n");
+    inspected =
+        (ObjectNode)
+            JsonMappers.plain()
+                .readTree(
+                    Files.readString(Path.of("src/test/resources/docker/inspect-20.10.json")));
+    change("/State", "Pid", 70);
+    listProcesses("etcd");
+    return new Fixture(
+        host.machine,
+        VOLUME + "/data",
+        List.of("/srv/app/compose.yaml", "/srv/app/etcd.env"),
+        Set.of(Operation.MAP_HOSTS, Operation.INSTALL));
+  }
+
+  private void listProcesses(String command) throws IOException {
+    host.listProcess("/bin/sh", Instant.now(), command, VARIABLES);
+    host.write("/proc/71/status", "PPid:\t70\nUid:\t1001\t1001\n");
+    host.write("/proc/71/cgroup", "0::/docker/fdd171f0a177\n");
+    host.write("/proc/1/cmdline", "dockerd\0");
+    host.write("/proc/1/status", "NSpid:\t1\n");
+  }
+
+  private void change(String parent, String field, Object value) throws IOException {
+    ((ObjectNode) inspected.at(parent)).set(field, JsonMappers.plain().valueToTree(value));
+    host.write("/run/container", inspected + "\n");
+  }
+
+  private Installation find() throws Exception {
+    return new InstallationFinder(host.machine).find(Optional.empty());
+  }
+
+  private void deleteRecord() throws IOException {
+    Files.delete(host.machine.resolve(InstallationRecord.pathOf(NAME)));
+  }
+
+  @Test
+  void namesContainerAndCertificateInEndpoint() throws Exception {
+    assertThat(find().user()).contains("1001");
+    assertThat(find().clientUrls()).containsExactly("http://app-etcd-1.docker.alt:2379");
+
+    listProcesses("etcd --listen-client-urls=http://127.0.0.1:1,https://0.0.0.0:2");
+
+    assertThat(find().clientUrls()).containsExactly("https://etcd.at.app-etcd-1.docker.alt:2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--data-dir=/bitnami/etcd2 | on no bind mount",
+        "--listen-client-urls=http://127.0.0.1:2379 | only inside itself",
+        "--initial-cluster=a=http://a:2380,b=http://b:2380 | one of several members"
+      })
+  void refusesLayoutWithStepsByHand(String flag, String reason) throws Exception {
+    listProcesses("etcd " + flag);
+
+    assertThatThrownBy(this::find)
+        .hasMessageContaining(reason)
+        .isInstanceOfSatisfying(
+            LodestoneException.class, e -> assertThat(e.hint()).contains("stop its containers"));
+  }
+
+  @Test
+  void distrustsRecordOfOtherImageUnlessScriptsAreKnown() throws Exception {
+    change("/State", "Pid", 0);
+    change("", "Image", "sha256:other");
+    assertThatThrownBy(this::find).hasMessageContaining("was not seen running");
+
+    change("", "Path", "/opt/bitnami/scripts/etcd/entrypoint.sh");
+    change("", "Args", List.of("/opt/bitnami/scripts/etcd/run.sh"));
+    assertThat(find().dataDirectory()).isEqualTo(VOLUME + "/data");
+  }
+
+  @Test
+  void needsComposeFileForRemovedContainer() throws Exception {
+    Files.delete(host.machine.resolve("/run/container"));
+    assertThat(find().member().wanted()).isFalse();
+
+    Files.delete(host.machine.resolve("/srv/app/compose.yaml"));
+    assertThatThrownBy(this::find).hasMessageContaining("no longer exists");
+  }
+
+  @Test
+  void refusesToStartContainerWithOtherMounts() throws Exception {
+    Installation planned = find();
+    change("/Mounts/0", "Destination", "/elsewhere");
+
+    assertThatThrownBy(() -> planned.member().start(host.machine))
+        .hasMessageContaining("other mounts");
+  }
+
+  @Test
+  void stopsUnitThatRunsContainer() throws Exception {
+    change("/HostConfig", "AutoRemove", true);
+    assertThatThrownBy(this::find).hasMessageContaining("removed when it stops");
+    host.unit(
+        "/etc/systemd/system/db.service",
+        "ExecStart=/usr/bin/docker run --rm --name=app-etcd-1 image");
+
+    find().stop(host.machine);
+
+    assertThat(new Systemctl(host.machine).isActive("db.service")).isFalse();
+  }
+
+  @Test
+  void leavesContainerOfKubesprayToItsUnit() throws Exception {
+    deleteRecord();
+    PlatformsTest.installKubespray(host);
+    host.program(
+        "/usr/local/bin/etcd", "/usr/bin/docker run \\\n  --name=app-etcd-1 \\\n  image \"$@\"\n");
+
+    assertThat(new InstallationFinder(host.machine).all())
+        .allMatch(member -> member.files().contains("/usr/local/bin/etcd"))
+        .extracting(MemberDescription::name)
+        .containsExactlyInAnyOrder("etcd.service", "etcd-events.service");
+  }
+
+  @Test
+  void prefersUnitToContainerWithoutBackup() throws Exception {
+    host.unit("/etc/systemd/system/etcd.service", "ExecStart=/usr/bin/etcd");
+    assertThat(find().member().name()).isEqualTo(NAME);
+
+    deleteRecord();
+    listProcesses("etcd --data-dir=/tmp");
+    assertThat(find().member().name()).isEqualTo("etcd.service");
+  }
+
+  @Test
+  void ignoresEngineInsideAnotherContainer() throws Exception {
+    host.write("/proc/1/status", "NSpid:\t1\t7\n");
+
+    assertThat(new DockerEngine(host.machine).containers()).isEmpty();
+  }
+
+  @Test
+  void startsContainerAgainAfterFailedRepair() throws Exception {
+    change("/State", "Pid", 0);
+    Installation member = find();
+
+    assertThatThrownBy(
+            () ->
+                member
+                    .platform()
+                    .whileStopped(
+                        host.machine,
+                        member,
+                        () -> {
+                          assertThat(
+                                  new DockerEngine(host.machine)
+                                      .inspect(NAME)
+                                      .orElseThrow()
+                                      .isRunning())
+                              .isFalse();
+                          throw new IOException("the bucket is away");
+                        }))
+        .hasMessage("the bucket is away");
+
+    assertThat(find().member().wanted()).isTrue();
+  }
+}
