@@ -24,7 +24,7 @@ final class FailureMessages implements IExecutionExceptionHandler {
       throws Exception {
     PrintWriter err = command.getErr();
     if (failure instanceof LodestoneException known) {
-      return print(known, err);
+      return print(known, Hints.of(known, command.getCommandSpec()), err);
     }
     if (failure instanceof InterruptedException || failure instanceof ClosedByInterruptException) {
       err.println("error: interrupted");
@@ -40,11 +40,15 @@ final class FailureMessages implements IExecutionExceptionHandler {
 
   /** Prints the failure and its hint, and returns the exit code. */
   static int print(LodestoneException failure, PrintWriter err) {
+    return print(failure, Hints.of(failure), err);
+  }
+
+  private static int print(LodestoneException failure, String hint, PrintWriter err) {
     if (failure instanceof StandardOutput.Failure lost && lost.isOfReader()) {
       return ExitCodes.NOBODY_READS;
     }
     err.println("error: " + withCauses(failure));
-    err.println("hint:  " + Hints.of(failure));
+    err.println("hint:  " + hint);
     return ExitCodes.of(failure);
   }
 

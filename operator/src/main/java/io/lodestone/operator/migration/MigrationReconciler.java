@@ -263,7 +263,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     if (cluster.getSpec().kubeadm()) {
       throw new InvalidConfigException(
           "a fence on " + name + " would stop the API server that this migration needs",
-          "run lodestone migrate on a control plane");
+          "run 'lodestone migrate' on a control plane");
     }
     AccessSettings access = references.cluster(cluster);
     if (resource.getSpec().service().isEmpty()) {

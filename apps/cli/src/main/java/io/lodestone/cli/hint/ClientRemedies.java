@@ -12,7 +12,7 @@ final class ClientRemedies {
     return switch (remedy) {
       case NAME_ENDPOINTS -> "--endpoints";
       case DESTINATION_LOGIN -> "--to-user and --to-password-file";
-      case PROXY_ADDRESS -> "its --listen-addr";
+      case PROXY_ADDRESS -> "that of 'lodestone proxy --listen-addr'";
       case PROXY_ADMIN_TOKEN -> "--admin-token-file";
       case FORCE_PROXY_SWITCH -> "--force";
       case FORCE_PROMOTION -> "--force";

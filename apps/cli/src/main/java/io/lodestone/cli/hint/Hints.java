@@ -21,9 +21,11 @@ import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.StreamRemedy;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Completes the hints of the libraries, which name no flags and no commands, with those of this
@@ -57,11 +59,22 @@ public final class Hints {
           new Table<>(DatabaseAloneRemedy.class, RestoreRemedies::text),
           new Table<>(RestoreRemedy.class, RestoreRemedies::text));
 
+  private static final Pattern FLAG = Pattern.compile("(?<!\\S)--[a-z][a-z0-9-]*");
+
   private Hints() {}
 
   /** Returns the hint of a failure for a person at a terminal. */
   public static String of(LodestoneException failure) {
     return of(failure.hint(), failure.remedies());
+  }
+
+  /** The same without the remedies whose flags the failed command does not have. */
+  public static String of(LodestoneException failure, CommandSpec command) {
+    return of(
+        failure.hint(),
+        failure.remedies().stream()
+            .filter(remedy -> clauses(remedy).allMatch(clause -> suits(clause, command)))
+            .toList());
   }
 
   /** Returns the same for a hint that is part of a result, such as that of a finding. */
@@ -74,6 +87,15 @@ public final class Hints {
   /** Returns whether a table covers the remedies of this type. */
   static boolean covers(Class<?> type) {
     return TABLES.stream().anyMatch(table -> table.type().isAssignableFrom(type));
+  }
+
+  /** Many commands share a library, and so its remedies. A server takes etcd's flags unparsed. */
+  private static boolean suits(String clause, CommandSpec command) {
+    return clause.contains("lodestone ")
+        || !command.unmatchedArgsBindings().isEmpty()
+        || FLAG.matcher(clause)
+            .results()
+            .allMatch(flag -> command.optionsMap().containsKey(flag.group()));
   }
 
   private static Stream<String> clauses(Remedy remedy) {

@@ -154,7 +154,7 @@ public final class MigrationSettings {
       preprocessor = CommaList.class,
       paramLabel = "URL",
       description =
-          "all lodestone proxies that the clients use, comma-separated; they hold writes"
+          "all Lodestone proxies that the clients use, comma-separated; they hold writes"
               + " during a cutover or rollback and are then switched; https:// uses the source's"
               + " TLS options")
   private List<String> proxies = List.of();

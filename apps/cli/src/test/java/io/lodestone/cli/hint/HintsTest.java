@@ -2,7 +2,6 @@ package io.lodestone.cli.hint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.reflect.ClassPath;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.remedy.LineageRemedy;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class HintsTest {
   @Test
   void everyRemedyOnTheClassPathHasAText() throws IOException {
-    for (Class<? extends Remedy> type : remedyTypes()) {
+    for (Class<? extends Remedy> type : RemedyTypes.all()) {
       assertThat(Hints.covers(type)).as("Hints has a table for %s", type).isTrue();
       if (type.isEnum()) {
         assertThat(type.getEnumConstants())
@@ -39,14 +38,5 @@ final class HintsTest {
   @Test
   void aHintWithoutRemediesStaysAsItIs() {
     assertThat(Hints.of(new LodestoneException("it failed", "try again"))).isEqualTo("try again");
-  }
-
-  private static List<Class<? extends Remedy>> remedyTypes() throws IOException {
-    return ClassPath.from(HintsTest.class.getClassLoader()).getAllClasses().stream()
-        .filter(found -> found.getName().startsWith("io.lodestone."))
-        .map(ClassPath.ClassInfo::load)
-        .filter(type -> Remedy.class.isAssignableFrom(type) && !type.isInterface())
-        .<Class<? extends Remedy>>map(type -> type.asSubclass(Remedy.class))
-        .toList();
   }
 }
