@@ -27,6 +27,15 @@ public record StartScript(MemberPods pods) {
         ", and with --no-hooks if the cluster is down");
   }
 
+  /** Fails with the Helm value to change if restarting the pods one by one can break a member. */
+  public void requireSafeRollingRestart() {
+    refuse(restartRisk(), ", and try again");
+  }
+
+  private Optional<Risk> restartRisk() {
+    return scripts().flatMap(known -> known.restartRisk(stopHook()));
+  }
+
   /** Fails with a hint if the release expects another number of members. */
   public void requireMemberCount(int members) {
     refuse(
@@ -82,7 +91,7 @@ public record StartScript(MemberPods pods) {
     if (!stopHook().isEmpty() && stopRisk().isEmpty()) {
       warnings.add(unknown("etcd's container has a preStop hook"));
     }
-    Stream.of(stopRisk(), scripts().flatMap(BitnamiScripts::emptyVolumeRisk))
+    Stream.of(stopRisk(), restartRisk(), scripts().flatMap(BitnamiScripts::emptyVolumeRisk))
         .flatMap(Optional::stream)
         .map(
             risk ->

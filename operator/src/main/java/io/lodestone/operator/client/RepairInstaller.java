@@ -7,7 +7,9 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.operator.access.EtcdContainer;
+import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.access.PodProblems;
+import io.lodestone.operator.access.StartScript;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.RepositorySpec;
@@ -36,6 +38,10 @@ record RepairInstaller(StatefulSetClient client) {
     }
     EtcdContainer etcd = EtcdContainer.of(client.api(), set);
     etcd.requireReadable();
+    cluster
+        .flatMap(one -> one.getSpec().statefulSet())
+        .ifPresent(
+            spec -> new StartScript(new MemberPods(set, spec, etcd)).requireSafeRollingRestart());
     etcd.unknownScript()
         .ifPresent(
             script ->

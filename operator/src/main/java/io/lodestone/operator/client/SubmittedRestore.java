@@ -20,12 +20,14 @@ public final class SubmittedRestore {
   /** How long a restore may show no progress. */
   public static final Duration DEFAULT_PATIENCE = Duration.ofMinutes(30);
 
+  private static final Duration USUAL_START = Duration.ofSeconds(90);
   private static final Set<String> UNDER_WAY =
       Set.of("Planning", EtcdRestoreStatus.PLANNED, "Restoring");
 
   private final StatefulSetClient client;
   private final String name;
   private final Duration patience;
+  private long startingNanos = System.nanoTime();
 
   SubmittedRestore(StatefulSetClient client, String name, Duration patience) {
     this.client = client;
@@ -76,7 +78,7 @@ public final class SubmittedRestore {
         new ResourcePoller<>(client, RestoreResource.class, name)
             .follow(
                 patience,
-                SubmittedRestore::progress,
+                this::progress,
                 now -> reached.test(now) || hasEnded(now) || isRefused(now));
     if (reached.test(restore) || Conditions.isReady(restore)) {
       return restore;
@@ -112,8 +114,15 @@ public final class SubmittedRestore {
             || (restore.getStatus().phase == RestorePhase.PENDING && !UNDER_WAY.contains(reason)));
   }
 
-  private static String progress(RestoreResource restore) {
+  /** Members that have just started cannot answer yet, so the reasons are held back at first. */
+  private String progress(RestoreResource restore) {
     EtcdRestoreStatus status = restore.getStatus();
+    if (status.phase != RestorePhase.STARTING) {
+      startingNanos = System.nanoTime();
+    } else if (Conditions.reason(restore).equals("Starting")
+        && System.nanoTime() - startingNanos < USUAL_START.toNanos()) {
+      return "the volumes are restored; the members are starting";
+    }
     return Conditions.message(restore)
         + (status.phase == RestorePhase.RESTORING && status.percent > 0
             ? ": " + status.percent + "%"

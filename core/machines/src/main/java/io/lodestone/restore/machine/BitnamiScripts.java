@@ -127,6 +127,18 @@ public final class BitnamiScripts {
         "removeMemberOnContainerTermination=false");
   }
 
+  /**
+   * Returns the danger in restarting one pod with this hook. Any upgrade of the release ends it.
+   */
+  public Optional<Risk> restartRisk(List<String> hook) {
+    return riskIf(
+        stopRisk(hook).isPresent() && settings.list("initial-cluster-state").contains("new"),
+        "RemovedMemberCannotRejoin",
+        "the chart's preStop hook can remove a member that restarts, which may then fail to rejoin"
+            + " while the release's initial cluster state is new",
+        "removeMemberOnContainerTermination=false");
+  }
+
   /** Returns the danger in fencing members whose liveness probe has this command. */
   public Optional<Risk> fenceRisk(List<String> livenessProbe) {
     return riskIf(

@@ -25,9 +25,11 @@ final class HelmReleaseTest {
     scenario.restoreToPoint();
     scenario.surviveRestartsAndUpgrade();
     scenario.recoverLostNamespace();
+    scenario.requireUpgradeBeforeRepair();
     scenario.addRepair();
     scenario.repairDamagedMember();
     scenario.scaleUp();
+    scenario.migrateAndRollBack();
   }
 
   @Test

@@ -38,7 +38,7 @@ record ReleaseMigration(TestNamespace here, HelmRelease source, HelmRelease dest
 
   static ReleaseMigration of(HelmRelease source) {
     return new ReleaseMigration(
-        source.here(), source, new HelmRelease(source.here(), source.layout(), "second"));
+        source.here(), source, new HelmRelease(source.here(), source.layout(), "second-etcd"));
   }
 
   void plan(String... values) {

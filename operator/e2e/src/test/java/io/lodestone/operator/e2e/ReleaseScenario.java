@@ -88,8 +88,9 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
    */
   void surviveRestartsAndUpgrade() {
     Map<String, Long> before = keys();
-    IntStream.range(0, release.replicas()).forEach(release::restart);
+    // Bitnami's chart 8 survives no restart before its first upgrade, even without a restore.
     release.apply("podAnnotations.upgraded=once");
+    IntStream.range(0, release.replicas()).forEach(release::restart);
     if (release.layout().hasStartScript()) {
       release.loseVolume(1);
     }
@@ -116,6 +117,15 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
     }
     recover(line);
     assertGreen();
+  }
+
+  /** Expects a release that was never upgraded. */
+  void requireUpgradeBeforeRepair() throws Exception {
+    if (release.layout() == Layout.CHART_8) {
+      assertThat(laptop.run("init", "--auto-repair").refusal())
+          .contains("removeMemberOnContainerTermination=false");
+      release.apply("podAnnotations.upgraded=again");
+    }
   }
 
   void addRepair() throws Exception {
@@ -158,6 +168,10 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
                 pod.getSpec().getInitContainers().stream()
                     .anyMatch(one -> one.getName().equals("repair")));
     assertThat(keys()).isEqualTo(before);
+  }
+
+  void migrateAndRollBack() {
+    ReleaseMigration.run(release, migrationValues());
   }
 
   private String[] migrationValues() {
