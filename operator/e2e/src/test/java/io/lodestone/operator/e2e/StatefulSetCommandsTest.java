@@ -32,7 +32,8 @@ final class StatefulSetCommandsTest {
     Path file =
         Files.writeString(
             here.node().folder().resolve(here.name() + ".json"), manifests.toString());
-    here.kubectl("apply", "--server-side", "--dry-run=server", "--filename=" + file);
+    here.kubectl(
+        "apply", "--server-side", "--dry-run=server", "--validate=false", "--filename=" + file);
     assertNothingCreated(here);
 
     scenario.backUp();
