@@ -2,6 +2,7 @@ package io.lodestone.migrate.plan;
 
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.HostLookup;
 import io.lodestone.client.UnavailableException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -35,7 +36,9 @@ public final class RoundTrip {
 
   private static boolean tryConnect(Endpoint port) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(port.host(), port.port()), TIMEOUT_MILLIS);
+      socket.connect(
+          new InetSocketAddress(HostLookup.addresses(port.host()).get(0), port.port()),
+          TIMEOUT_MILLIS);
       return true;
     } catch (IOException e) {
       return e instanceof ConnectException;

@@ -126,6 +126,21 @@ final class StoredJournalTest {
   }
 
   @Test
+  void readsAndWritesJournalOfContainer() throws Exception {
+    try (StateDirectory state =
+        StateDirectory.open(new Machine(root, "cp1", Optional.empty()), Scheduler.system())) {
+      Path stored = Path.of("src/test/resources/stored/recovery-journal-2-docker.json");
+      Path file = Files.copy(stored, state.path().resolve("journal.json"));
+
+      Journal journal = state.journal().orElseThrow();
+      state.write(journal);
+
+      assertThat(journal.installation().member().describe()).isEqualTo("container app-etcd-1");
+      assertThat(file).content().isEqualToIgnoringWhitespace(Files.readString(stored));
+    }
+  }
+
+  @Test
   void readsRejoinJournalOfVersion1() throws Exception {
     try (StateDirectory state =
         StateDirectory.open(new Machine(root, "node", Optional.empty()), Scheduler.system())) {

@@ -15,13 +15,15 @@ import java.util.stream.Stream;
 record ClusterAddresses(Set<String> addresses) {
   /** Takes client and peer URLs, with or without their schemes. */
   static ClusterAddresses of(Collection<String> urls) {
-    // Containers of different clusters advertise the same URLs, so only their names tell them
-    // apart.
-    List<String> containers =
-        urls.stream().filter(url -> url.contains(DockerHostLookup.SUFFIX + ":")).toList();
+    // All containers may advertise localhost or "etcd", so only a container's own name identifies
+    // it.
+    boolean namesContainer =
+        urls.stream().anyMatch(url -> url.contains(DockerHostLookup.SUFFIX + ":"));
     return new ClusterAddresses(
-        (containers.isEmpty() ? urls : containers)
-            .stream().map(ClusterAddresses::address).collect(Collectors.toUnmodifiableSet()));
+        urls.stream()
+            .map(ClusterAddresses::address)
+            .filter(address -> !namesContainer || address.contains(".") || address.startsWith("["))
+            .collect(Collectors.toUnmodifiableSet()));
   }
 
   ClusterAddresses withoutLoopback() {

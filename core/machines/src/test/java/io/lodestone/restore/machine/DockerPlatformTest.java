@@ -211,4 +211,17 @@ final class DockerPlatformTest extends PlatformContract {
 
     assertThat(find().member().wanted()).isTrue();
   }
+
+  @Test
+  void keepsOnlyUnambiguousAddressesBesideContainer() {
+    List<String> urls =
+        List.of(
+            "http://db.docker.alt:2379",
+            "http://etcd:2379",
+            "http://127.0.0.1:2380",
+            "http://192.0.2.5:2379");
+
+    assertThat(ClusterAddresses.of(urls).addresses())
+        .containsExactlyInAnyOrder("db.docker.alt:2379", "192.0.2.5:2379");
+  }
 }
