@@ -17,6 +17,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.InstanceofCheck;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -24,11 +25,15 @@ import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.conditions.ArchConditions;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.keys.KeyRestore;
 import io.lodestone.restore.keys.SelectedKeys;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Platform;
+import io.lodestone.restore.machine.Service;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.server.DataDirectorySink;
@@ -278,6 +283,28 @@ final class ArchitectureTest {
             JavaClass.Predicates.resideInAPackage("io.lodestone.migrate"),
             JavaClass.Predicates.resideInAPackage("io.lodestone.migrate.*"))
         .check(program);
+  }
+
+  @Test
+  void jobsDoNotAskWhichPlatformTheyHave() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.lodestone.restore.machine..")
+        .should()
+        .accessTargetWhere(
+            targetOwner(assignableTo(Installation.Kind.class)).and(not(name("toString"))))
+        .orShould(
+            ArchConditions.be(
+                describe(
+                    "testing the type of a service or platform",
+                    ArchitectureTest::testsPlatformType)))
+        .check(program);
+  }
+
+  private static boolean testsPlatformType(JavaClass type) {
+    return type.getInstanceofChecks().stream()
+        .map(InstanceofCheck::getRawType)
+        .anyMatch(assignableTo(Service.class).or(assignableTo(Platform.class)));
   }
 
   @Test

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /** Asks all platforms for a machine's members, and chooses one. Confined to one thread. */
 public final class InstallationFinder {
   private static final String STEPS_BY_HAND =
-      "stop etcd, move the folder 'member' out of its data directory, restore into that directory under the member's name, give the files to etcd's user, and start etcd";
+      "stop etcd, move everything out of its data directory, restore into that directory under the member's name, give the files to etcd's user, and start etcd";
 
   private final Machine machine;
   private final ClusterAddresses cluster;
