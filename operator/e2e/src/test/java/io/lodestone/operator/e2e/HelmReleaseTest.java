@@ -36,7 +36,6 @@ final class HelmReleaseTest {
   void refusesRestoreThatStartScriptWouldErase(TestNamespace here) throws Exception {
     ReleaseScenario scenario = ReleaseScenario.of(here, Layout.CHART_12);
     scenario.installWithDisasterRecovery();
-    scenario.backUp();
     scenario.refuseRestore();
   }
 }

@@ -184,7 +184,10 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
   void refuseRestore() throws Exception {
     long generation = here.get(StatefulSet.class, "etcd").getMetadata().getGeneration();
     Map<String, Long> before = keys();
-    assertThat(laptop.run("status").out()).contains("disasterRecovery.enabled");
+    laptop.run("init", here.repository("etcd")).report();
+    Laptop.Result status = laptop.run("status");
+    assertThat(status.exitCode()).isEqualTo(3);
+    assertThat(status.out()).contains("disasterRecovery.enabled");
     assertThat(laptop.run("recover", "--replace-running", "--yes").refusal())
         .contains("disasterRecovery.enabled");
     assertThat(here.kubectl("get", "etcdrestores", "--output=name")).isEmpty();
