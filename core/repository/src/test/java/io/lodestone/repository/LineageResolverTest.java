@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Revision;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.divergence.Divergence;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -272,6 +276,19 @@ final class LineageResolverTest {
     assertThatThrownBy(() -> resolver.ofCluster(2).current())
         .hasMessageContaining("no backup of this cluster");
     assertThat(resolver.ofCluster(2).lineages()).isEmpty();
+  }
+
+  @Test
+  void doesNotCountRowOfRevisionBumpAsKey() throws Exception {
+    Instant at = original.now();
+    List<StreamItem> base = new ArrayList<>(empty(2).base(Reason.INITIAL, -1));
+    base.set(base.size() - 1, new RevisionRecord(new Revision(1000, 0), false, ByteString.EMPTY));
+    base.add(new StreamItem.Complete(1000, at));
+    empty(2).backUp(store, List.of(base));
+
+    assertThatThrownBy(resolver.naming(Optional.empty())::current)
+        .isInstanceOfSatisfying(
+            LineageChoiceException.class, e -> assertThat(e.hint()).contains(", 0 keys"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.lodestone.repository.lineage;
 
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageOwner;
@@ -178,7 +179,14 @@ public record LineageOutline(
       return ", " + (plan.bytes() >> 20) + " MiB";
     }
     try {
-      Query all = Query.everything(newest.base().seq(), newest.lastSeq(), lastRevision());
+      // A revision bump leaves a row with an empty key, which no range includes.
+      Query all =
+          new Query(
+              Optional.of(KeyRange.all()),
+              newest.base().seq(),
+              newest.lastSeq(),
+              0,
+              lastRevision());
       Path spool = Path.of(System.getProperty("java.io.tmpdir"));
       int keys =
           LiveRows.find(index.log(), all, lastRevision(), TombstoneAtCompact.GOES, spool)
