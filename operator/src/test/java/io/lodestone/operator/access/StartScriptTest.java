@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.operator.access.ObjectValues.Source;
+import io.lodestone.operator.crd.Assessment;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,20 @@ final class StartScriptTest extends PodFixture {
         .asString()
         .contains("--set removeMemberOnContainerTermination=false");
     assertThat(script.fenceRisk().orElseThrow().hint()).contains("livenessProbe.enabled=false");
+  }
+
+  @Test
+  void warnsThatRestartedPodCannotRejoinBeforeFirstUpgrade() {
+    MemberPods pods =
+        pods(
+            "env: ["
+                + BITNAMI
+                + ", {name: ETCD_INITIAL_CLUSTER_STATE, value: new}],"
+                + " lifecycle: {preStop: {exec: {command: [/opt/bitnami/scripts/etcd/prestop.sh]}}}");
+
+    assertThat(new StartScript(pods).warnings())
+        .map(Assessment::reason)
+        .contains("RemovedMemberCannotRejoin");
   }
 
   @ParameterizedTest
