@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.LodestoneException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
@@ -52,6 +53,21 @@ public interface Machines extends Closeable {
    */
   default boolean isUnreachable(MachineChange change) throws IOException, InterruptedException {
     return true;
+  }
+
+  /**
+   * Fails if an API server may still run on one of these unreachable machines, which have no member
+   * that would show it. By default, fails while any client is connected.
+   *
+   * @param ofOldMembers whether the old members are about to be removed, or else the new ones
+   */
+  default void requireApiServersGone(List<String> unreachable, boolean ofOldMembers)
+      throws IOException, InterruptedException {
+    List<String> clients = connectedClients(ofOldMembers);
+    if (!clients.isEmpty()) {
+      throw new LodestoneException(
+          "clients are still connected: " + String.join(", ", clients), "move or stop them");
+    }
   }
 
   /** Takes back a change that was made wholly, in part or not at all. It may be repeated. */

@@ -1,5 +1,6 @@
 package io.lodestone.relocation;
 
+import io.lodestone.client.ClientOptions;
 import io.lodestone.relocation.host.Host;
 import io.lodestone.relocation.host.TcpConnection;
 import io.lodestone.restore.machine.UnreachableHostsException;
@@ -34,6 +35,12 @@ public interface Hosts extends Closeable {
 
   /** Lists the connections from or to these ports on the machine that runs the migration. */
   List<TcpConnection> ownConnections(List<Integer> ports) throws IOException;
+
+  /**
+   * Returns the addresses that running API servers advertise in this cluster, as they are written
+   * in a URL. Needs no ssh.
+   */
+  List<String> apiServerAddresses(ClientOptions members);
 
   /** Closes the connections. The next call opens them again. */
   @Override

@@ -53,6 +53,15 @@ public record Layout(
         .toList();
   }
 
+  Layout withoutOldHosts(List<String> lost) {
+    return new Layout(
+        source,
+        oldHosts.stream().filter(host -> !lost.contains(host)).toList(),
+        targets,
+        installation,
+        newCluster);
+  }
+
   ClusterRef oldCluster() {
     return new ClusterRef(allEndpoints(), installation);
   }

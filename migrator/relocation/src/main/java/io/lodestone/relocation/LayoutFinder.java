@@ -1,10 +1,8 @@
 package io.lodestone.relocation;
 
-import com.google.common.net.InetAddresses;
-import com.google.protobuf.ByteString;
+import com.google.common.base.CharMatcher;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.backup.setup.PresentEndpoints;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -36,11 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LayoutFinder {
   private static final Logger LOG = LoggerFactory.getLogger(LayoutFinder.class);
-
-  /** Each running API server keeps a key here that ends with its address. */
-  private static final String API_SERVERS = "/registry/masterleases";
-
-  private static final int MOST_API_SERVERS = 32;
 
   private final ClientOptions source;
   private final Optional<String> installation;
@@ -182,12 +175,15 @@ public final class LayoutFinder {
     for (String host : ofMembers) {
       known.addAll(hosts.ask(host, Host::addresses));
     }
-    for (String address : apiServerAddresses()) {
+    for (String address : hosts.apiServerAddresses(source)) {
       if (Addresses.isLocal(address) || !Collections.disjoint(known, Addresses.of(address))) {
         continue;
       }
       String host =
-          user + (Addresses.isThisMachine(address) ? Machine.local().hostName() : address);
+          user
+              + (Addresses.isThisMachine(address)
+                  ? Machine.local().hostName()
+                  : CharMatcher.anyOf("[]").trimFrom(address));
       try {
         OldMachine machine = hosts.ask(host, one -> one.oldMachine(reference(endpoints)));
         if (machine.apiServer() && machine.member().isEmpty()) {
@@ -201,22 +197,6 @@ public final class LayoutFinder {
       }
     }
     return found;
-  }
-
-  private List<String> apiServerAddresses() {
-    RangeRequest keys =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(API_SERVERS + "/"))
-            .setRangeEnd(ByteString.copyFromUtf8(API_SERVERS + "0"))
-            .setKeysOnly(true)
-            .setLimit(MOST_API_SERVERS)
-            .build();
-    try (EtcdConnection cluster = EtcdConnection.open(source)) {
-      return cluster.range(keys).getKvsList().stream()
-          .map(key -> key.getKey().toStringUtf8().replaceFirst(".*/", ""))
-          .filter(InetAddresses::isInetAddress)
-          .toList();
-    }
   }
 
   /** Prefers a name to an address, since ssh usually knows a machine's key by its name. */

@@ -1,5 +1,10 @@
 package io.lodestone.relocation;
 
+import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.relocation.host.Host;
 import io.lodestone.relocation.host.TcpConnection;
@@ -25,6 +30,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class SshHosts implements Hosts {
   private static final Logger LOG = LoggerFactory.getLogger(SshHosts.class);
+
+  /** Each running API server keeps a key here that ends with its address. */
+  private static final String API_SERVERS = "/registry/masterleases";
+
+  private static final int MOST_API_SERVERS = 32;
 
   private final Ssh ssh;
   private final Duration timeout;
@@ -81,6 +91,24 @@ public final class SshHosts implements Hosts {
   @Override
   public List<TcpConnection> ownConnections(List<Integer> ports) throws IOException {
     return TcpConnection.list(Machine.local(), ports);
+  }
+
+  @Override
+  public List<String> apiServerAddresses(ClientOptions members) {
+    RangeRequest keys =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(API_SERVERS + "/"))
+            .setRangeEnd(ByteString.copyFromUtf8(API_SERVERS + "0"))
+            .setKeysOnly(true)
+            .setLimit(MOST_API_SERVERS)
+            .build();
+    try (EtcdConnection cluster = EtcdConnection.open(members)) {
+      return cluster.range(keys).getKvsList().stream()
+          .map(key -> key.getKey().toStringUtf8().replaceFirst(".*/", ""))
+          .filter(InetAddresses::isInetAddress)
+          .map(address -> InetAddresses.toUriString(InetAddresses.forString(address)))
+          .toList();
+    }
   }
 
   /** Root often may not log in to its own machine. */

@@ -167,6 +167,12 @@ public final class SshMachines implements Machines {
     }
   }
 
+  @Override
+  public void requireApiServersGone(List<String> unreachable, boolean ofOldMembers)
+      throws IOException, InterruptedException {
+    new LostApiServers(layout.withoutOldHosts(unreachable), hosts).requireGone(ofOldMembers);
+  }
+
   private void startMember(Layout.Target target, Map<String, String> joining)
       throws IOException, InterruptedException {
     OldMachines old = OldMachines.survey(layout, hosts);

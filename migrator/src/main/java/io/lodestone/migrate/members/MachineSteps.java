@@ -132,37 +132,47 @@ final class MachineSteps implements AutoCloseable {
 
   /**
    * Moves the skipped API servers whose machines are back. Returns the others' machines that have
-   * an old member.
+   * an old member. Fails if an API server may still run on one that has none.
    */
   List<String> retrySkippedMoves() throws IOException, InterruptedException {
     return retryIfReachable(
-        pending(Set.of(Kind.MOVE_API_SERVER)), change -> () -> applyByForce(change));
+        pending(Set.of(Kind.MOVE_API_SERVER)),
+        change -> () -> applyByForce(change),
+        /* ofOldMembers= */ true);
   }
 
   /** The same for the API servers that a rollback has skipped. */
   List<String> retrySkippedReturns() throws IOException, InterruptedException {
     return retryIfReachable(
         history().toUndo().stream().filter(one -> one.kind() == Kind.MOVE_API_SERVER).toList(),
-        change -> () -> undo(change));
+        change -> () -> undo(change),
+        /* ofOldMembers= */ false);
   }
 
   private List<String> retryIfReachable(
-      List<MachineChange> skipped, Function<MachineChange, Action> step)
+      List<MachineChange> skipped, Function<MachineChange, Action> step, boolean ofOldMembers)
       throws IOException, InterruptedException {
-    List<String> unreachable = new ArrayList<>();
+    List<String> withMember = new ArrayList<>();
+    List<String> withoutMember = new ArrayList<>();
     for (MachineChange change : skipped) {
       if (!isUnreachable(change) || !history().endsWith(change, Event.SKIPPED_MACHINE)) {
         runOrSkip(change, step.apply(change));
       }
-      if (history().endsWith(change, Event.SKIPPED_MACHINE)
-          && history()
-              .plan()
-              .orElseThrow()
-              .contains(new MachineChange(Kind.RETIRE_MEMBER, change.member()))) {
-        unreachable.add(change.member());
+      if (history().endsWith(change, Event.SKIPPED_MACHINE)) {
+        boolean hasMember =
+            history()
+                .plan()
+                .orElseThrow()
+                .contains(new MachineChange(Kind.RETIRE_MEMBER, change.member()));
+        (hasMember ? withMember : withoutMember).add(change.member());
       }
     }
-    return unreachable;
+    if (!withoutMember.isEmpty()) {
+      perform(
+          "confirm that no API server runs on " + String.join(", ", withoutMember),
+          () -> machines.orElseThrow().requireApiServersGone(withoutMember, ofOldMembers));
+    }
+    return withMember;
   }
 
   private boolean isUnreachable(MachineChange change) throws InterruptedException {

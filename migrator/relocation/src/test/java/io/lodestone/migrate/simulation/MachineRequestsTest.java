@@ -12,6 +12,7 @@ import io.lodestone.migrate.simulation.Operator.Command;
 import io.lodestone.migrate.simulation.ReplacementWorld.State;
 import io.lodestone.testkit.simulation.Seeds;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -131,6 +132,27 @@ final class MachineRequestsTest {
         });
   }
 
+  @ParameterizedTest
+  @CsvSource({"old2, FINISH, DONE", "old1, ROLLBACK, ROLLED_BACK"})
+  void forceKeepsMembersWhileControlPlaneWithoutMemberOrSshRuns(
+      String machine, Command request, Stage end) {
+    whileFirstApiServerMoves(
+        List.of(machine),
+        (world, operator) -> {
+          world.withoutSsh.add(machine);
+          world.clientStays = true;
+          world.clientAtNewMembers = true;
+
+          run(world, operator, request);
+          run(world, operator, Command.FORCE_FINISH);
+          assertThat(world.members.names()).containsAll(world.oldNames).containsAll(world.newNames);
+
+          world.crash(machine);
+          run(world, operator, Command.FORCE_FINISH);
+          assertThat(world.stage()).isEqualTo(end);
+        });
+  }
+
   @Test
   void forcedFinishSkipsNoApiServerOnReachableMachine() {
     whileFirstApiServerMoves(
@@ -161,6 +183,11 @@ final class MachineRequestsTest {
 
   /** Runs {@code test} in moves from three machines to three. */
   private static void whileFirstApiServerMoves(BiConsumer<ReplacementWorld, Operator> test) {
+    whileFirstApiServerMoves(List.of(), test);
+  }
+
+  private static void whileFirstApiServerMoves(
+      List<String> withoutMember, BiConsumer<ReplacementWorld, Operator> test) {
     Seeds.run(
         0,
         3,
@@ -170,6 +197,7 @@ final class MachineRequestsTest {
                   .filter(drawn -> drawn.oldNames.size() == 3 && drawn.newNames.size() == 3)
                   .findFirst()
                   .orElseThrow();
+          world.withoutMember.addAll(withoutMember);
           Operator operator = new Operator(simulation, world::control);
           operator.start(Command.CUTOVER);
           simulation.runUntil(() -> apiServer(world, "old1") == State.HALFWAY, PATIENCE);

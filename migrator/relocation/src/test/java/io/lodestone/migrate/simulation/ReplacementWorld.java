@@ -69,6 +69,9 @@ final class ReplacementWorld {
   /** The machines that run, but that ssh cannot reach. */
   final Set<String> withoutSsh = new HashSet<>();
 
+  /** The control planes that report no member, as if theirs ran on another machine. */
+  final Set<String> withoutMember = new HashSet<>();
+
   /** The {@code etcd-servers} in each API server's manifest. */
   final Map<String, String> manifests = new HashMap<>();
 
@@ -240,6 +243,7 @@ final class ReplacementWorld {
           "an API server points only at removed members");
       require(
           members.names().contains(name)
+              || withoutMember.contains(name)
               || states.get(new MachineChange(Kind.DISABLE_REPAIR, name)) == State.CHANGED,
           "a removed member still repairs itself");
     }

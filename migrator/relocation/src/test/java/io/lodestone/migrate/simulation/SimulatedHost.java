@@ -122,6 +122,9 @@ record SimulatedHost(ReplacementWorld world, SimulatedProcess process, String na
 
   @Override
   public OldMachine oldMachine(ClusterRef cluster) {
+    if (world.withoutMember.contains(name)) {
+      return new OldMachine(Optional.empty(), true, true);
+    }
     boolean repairs =
         state(Kind.DISABLE_REPAIR) == State.ORIGINAL && state(Kind.RETIRE_MEMBER) != State.CHANGED;
     return new OldMachine(

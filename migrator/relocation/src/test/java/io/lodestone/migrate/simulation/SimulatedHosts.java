@@ -1,5 +1,6 @@
 package io.lodestone.migrate.simulation;
 
+import io.lodestone.client.ClientOptions;
 import io.lodestone.relocation.Hosts;
 import io.lodestone.relocation.host.TcpConnection;
 import io.lodestone.restore.machine.UnreachableHostsException;
@@ -22,6 +23,11 @@ record SimulatedHosts(ReplacementWorld world, SimulatedProcess process) implemen
   @Override
   public List<TcpConnection> ownConnections(List<Integer> ports) {
     return List.of();
+  }
+
+  @Override
+  public List<String> apiServerAddresses(ClientOptions members) {
+    return world.oldNames.stream().filter(name -> !world.members.isDown(name)).toList();
   }
 
   @Override
