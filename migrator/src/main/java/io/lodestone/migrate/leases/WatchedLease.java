@@ -52,6 +52,12 @@ final class WatchedLease {
   private long ownRenewalBegan = NEVER;
   private long ownRenewalEnded = NEVER;
 
+  /**
+   * Our first renewal after the client's last known one. It hides a renewal of a late client in the
+   * same second, as after a stall, so trust lasts until that client's next one is overdue.
+   */
+  private long firstOwnRenewal = NEVER;
+
   private long ttl;
 
   /** The time that a renewal gives the lease: its TTL, or years if it is held. */
@@ -131,6 +137,9 @@ final class WatchedLease {
     if (isTrusted() && pollIsLate) {
       renewedBefore = now; // It hides whatever a client has done since the last poll.
     }
+    if (isTrusted() && firstOwnRenewal < renewedBefore) {
+      firstOwnRenewal = now;
+    }
     if (confirmed) {
       earliestExpiry = ownRenewalBegan + ttl;
     } else {
@@ -190,7 +199,8 @@ final class WatchedLease {
 
   /** How long after the last poll another one can show that no client relies on it. */
   long untilTrustEnds() {
-    return renewedBefore + Math.max(ttl, LEAST_TRUST) - polledAt;
+    return Math.max(renewedBefore + Math.max(ttl, LEAST_TRUST), firstOwnRenewal + ttl / 2)
+        - polledAt;
   }
 
   /** When this process should renew it: late enough that a client's renewal comes first. */

@@ -27,8 +27,18 @@ final class WatchedLeaseTest {
   void takesOwnRenewalForNoClient() {
     poll(100, 9, 1);
     renew(100_030);
-    poll(111, 19, 1);
+    poll(115, 15, 1);
+    renew(115_030);
+    poll(116, 29, 1);
     assertThat(lease.isTrusted()).isFalse();
+  }
+
+  @Test
+  void waitsForNextRenewalOfLateClientThatOwnRenewalMayHide() {
+    poll(100, 9, 1);
+    renew(100_030);
+    poll(111, 19, 1);
+    assertThat(lease.isTrusted()).isTrue();
   }
 
   @Test
