@@ -29,4 +29,7 @@ public interface MigrationListener {
    * {@code leaseGrace}, to keep the leases of those that are on their way.
    */
   default void opened(Duration leaseGrace) {}
+
+  /** Reports that the migration waits for a person, at most once in each phase. */
+  default void paused(Phase phase) {}
 }

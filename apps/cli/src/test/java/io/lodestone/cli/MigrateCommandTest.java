@@ -21,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +112,38 @@ final class MigrateCommandTest {
         "app/",
         "--to-prefix",
         "copy/");
+  }
+
+  @Test
+  @Tag("slow")
+  void showsStepsAndNextCommandAtTerminal() throws Exception {
+    EtcdCluster.Plan plan =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("destination")).token("new");
+    Map<String, String> terminal = Map.of("JDK_JAVA_OPTIONS", "-Dlodestone.terminal=true");
+    try (EtcdCluster source = source("3.5")) {
+      source.etcdctl("put", "greeting", "hello");
+      String config =
+          config(source, plan.endpoints(), toEtcd(plan) + "keep-rollback: true\n").toString();
+      try (ChildProcess run =
+          Cli.start(folder.resolve("run.log"), terminal, "migrate", "run", "--config", config)) {
+        await().atMost(TIMEOUT).until(() -> Files.exists(plan.dataDir("m1")));
+        try (EtcdCluster destination = plan.start()) {
+          for (String next : List.of("cutover", "finish")) {
+            await()
+                .atMost(TIMEOUT)
+                .until(
+                    run::output, shown -> shown.contains("run 'lodestone migrate " + next + "'"));
+            assertThat(Cli.run("migrate", next, "--config", config).exitCode()).isZero();
+          }
+          assertThat(run.waitFor(60)).isZero();
+          assertThat(destination.etcdctl("get", "greeting")).contains("hello");
+        }
+        assertThat(run.output())
+            .containsSubsequence("checking both sides", "has caught up", "cutting over", "DONE")
+            .containsOnlyOnce("run 'lodestone migrate cutover'")
+            .doesNotContain("INFO", "WaitNotice", "starting a phase");
+      }
+    }
   }
 
   @Test

@@ -221,8 +221,8 @@ public final class MemberReplacement implements TransferMethod, Transition {
         .addKeyValue("endpoints", options.destination().endpoints())
         .log(
             "the new members are serving clients; the old ones keep serving until after the cutover");
-    tracker.idleUntil("a request to cut over");
     while (!cutoverDue.getAsBoolean()) {
+      tracker.idleUntil("a request to cut over");
       tracker.checkRequests();
       tracker.pause();
     }

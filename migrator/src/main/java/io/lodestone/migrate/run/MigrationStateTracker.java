@@ -57,6 +57,7 @@ public final class MigrationStateTracker {
   private final Set<MigrationRequest> refused = EnumSet.noneOf(MigrationRequest.class);
 
   private Deadline journalCheck;
+  private boolean pauseReported;
   private volatile Optional<String> journalFailure = Optional.empty();
   private volatile Optional<String> failure = Optional.empty();
   private volatile Supplier<List<String>> warnings = List::of;
@@ -156,6 +157,7 @@ public final class MigrationStateTracker {
 
   private void announce(Phase next) {
     phase = next;
+    pauseReported = false;
     waitFor(subjectOf(next));
     log.atLevel(BRIEF.contains(next) ? Level.DEBUG : Level.INFO)
         .addKeyValue("phase", next)
@@ -275,6 +277,10 @@ public final class MigrationStateTracker {
   public void idleUntil(String subject) {
     awaited = subject;
     idle = true;
+    if (!pauseReported) {
+      pauseReported = true;
+      listener.paused(phase);
+    }
   }
 
   /** What to log now. A wait for a person is returned only once. */
@@ -355,6 +361,7 @@ public final class MigrationStateTracker {
                 log.atWarn()
                     .addKeyValue("found", check.detail())
                     .addKeyValue("hint", check.hint())
+                    .addKeyValue("check", check.name())
                     .log("a check of the plan warns"));
     PreflightCheck.requireNoProblem(checks);
   }

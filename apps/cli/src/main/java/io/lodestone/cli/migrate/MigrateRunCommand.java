@@ -1,6 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.restore.DirectoryOwnerHint;
 import io.lodestone.metrics.MetricsServer;
@@ -69,8 +70,10 @@ public final class MigrateRunCommand implements Callable<Integer> {
     Optional<MetricsServer> metrics = settings.openMetricsPort();
     Migration migration;
     MigrationSignals signals;
-    try (MigrationProgress progress = new MigrationProgress()) {
-      migration = builder.listener(progress).build();
+    try (MigrationSteps steps = new MigrationSteps(command.commandLine().getErr())) {
+      // Without a terminal, the other listener only logs, and has no bar to close.
+      migration =
+          builder.listener(ProgressDisplay.isShown() ? steps : new MigrationProgress()).build();
       signals = parent.listenForSignals(migration);
       migration.run();
     } finally {

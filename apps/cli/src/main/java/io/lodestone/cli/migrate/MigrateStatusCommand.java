@@ -106,7 +106,8 @@ public final class MigrateStatusCommand implements Callable<Integer> {
     state.finalRevision().ifPresent(revision -> report.fact("finalRevision", revision));
     told.rehearsedMillis().ifPresent(millis -> report.fact("rehearsedMillis", millis));
     told.proof().ifPresent(proof -> report.fact("proof", proof));
-    if (!told.changesMachines()) { // These would hide the restart of an API server.
+    // These would hide the restart of an API server.
+    if (!told.changesMachines() || !told.sameCluster()) {
       told.writersWaitedMillis().ifPresent(millis -> report.fact("writersWaitedMillis", millis));
       told.rollbackWaitedMillis().ifPresent(millis -> report.fact("rollbackWaitedMillis", millis));
     }

@@ -8,6 +8,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
 import java.nio.charset.Charset;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,11 +18,21 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class InteractiveLog extends EncoderBase<ILoggingEvent> {
+  private final boolean omitsRepeats;
+  private final AtomicReference<String> lastLine = new AtomicReference<>("");
+
+  InteractiveLog(boolean omitsRepeats) {
+    this.omitsRepeats = omitsRepeats;
+  }
+
   @Override
   public byte[] encode(ILoggingEvent event) {
     String line = prefix(event.getLevel()) + event.getFormattedMessage() + details(event);
     if (event.getThrowableProxy() instanceof ThrowableProxy failure) {
       line += ": " + FailureText.of(failure.getThrowable());
+    }
+    if (omitsRepeats && line.equals(lastLine.getAndSet(line))) {
+      return new byte[0];
     }
     return (KeyText.visible(line) + "\n").getBytes(Charset.defaultCharset());
   }

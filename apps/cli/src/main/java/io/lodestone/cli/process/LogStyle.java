@@ -11,7 +11,9 @@ public enum LogStyle {
   /** Plain sentences. */
   INTERACTIVE,
   /** The same with only warnings and errors, for a command that reports its own progress. */
-  WARNINGS;
+  WARNINGS,
+  /** Plain sentences beside the steps that a migration shows: no phases, and no repeated lines. */
+  BESIDE_STEPS;
 
   private static volatile LogStyle current = TIMESTAMPED;
 
@@ -23,7 +25,12 @@ public enum LogStyle {
           case "init" -> WARNINGS;
           case "status", "recover", "restore", "inspect", "reclaim" -> INTERACTIVE;
           case "backup" -> Set.of("run", "agent").contains(subcommand) ? TIMESTAMPED : INTERACTIVE;
-          case "migrate" -> Set.of("run", "copy").contains(subcommand) ? TIMESTAMPED : INTERACTIVE;
+          case "migrate" ->
+              switch (subcommand) {
+                case "run" -> Boolean.getBoolean("lodestone.terminal") ? BESIDE_STEPS : TIMESTAMPED;
+                case "copy" -> TIMESTAMPED;
+                default -> INTERACTIVE;
+              };
           default -> TIMESTAMPED;
         };
   }

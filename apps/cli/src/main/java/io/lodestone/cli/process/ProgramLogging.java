@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.lodestone.migrate.run.MigrationStateTracker;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,9 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     LogStyle style = level == null || level.isBlank() ? LogStyle.current() : LogStyle.TIMESTAMPED;
     root.addAppender(standardError(logging, style));
     setLevel(logging.getLogger(OURS), style == LogStyle.WARNINGS ? "WARN" : level);
+    if (style == LogStyle.BESIDE_STEPS) {
+      logging.getLogger(MigrationStateTracker.class).setLevel(Level.WARN);
+    }
     // Our own loggers report all that matters, except the reason why Ratis has given up.
     logging.getLogger(RATIS).setLevel(Level.OFF);
     GIVING_UP.forEach(end -> logging.getLogger(RATIS + end).setLevel(Level.ERROR));
@@ -98,7 +102,9 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
   private static ConsoleAppender<ILoggingEvent> standardError(
       LoggerContext logging, LogStyle style) {
     Encoder<ILoggingEvent> encoder =
-        style == LogStyle.TIMESTAMPED ? new LogLines() : new InteractiveLog();
+        style == LogStyle.TIMESTAMPED
+            ? new LogLines()
+            : new InteractiveLog(style == LogStyle.BESIDE_STEPS);
     encoder.setContext(logging);
     encoder.start();
     ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
