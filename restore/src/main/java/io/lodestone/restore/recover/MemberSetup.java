@@ -16,7 +16,6 @@ import io.lodestone.restore.machine.KeptUnits;
 import io.lodestone.restore.machine.KubeadmConfigUpdate;
 import io.lodestone.restore.machine.ListenAddresses;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.MappedFiles;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.RenamedNode;
@@ -233,12 +232,7 @@ record MemberSetup(
 
   RecoveryHost.Survey survey() {
     return new RecoveryHost.Survey(
-        installation,
-        changes,
-        RecoveryOverview.Remaining.EVERYTHING,
-        needsValues,
-        warnings,
-        MachinePreparation.NONE);
+        installation, changes, RecoveryOverview.Remaining.EVERYTHING, needsValues, warnings);
   }
 
   MemberProbe probe() {

@@ -135,14 +135,17 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       boolean needsValues,
       List<String> warnings,
       MachinePreparation preparation) {
+    public Survey(
+        Installation installation,
+        FileRestore.Changes files,
+        RecoveryOverview.Remaining remaining,
+        boolean needsValues,
+        List<String> warnings) {
+      this(installation, files, remaining, needsValues, warnings, MachinePreparation.NONE);
+    }
+
     public Survey(Installation installation, FileRestore.Changes files) {
-      this(
-          installation,
-          files,
-          RecoveryOverview.Remaining.EVERYTHING,
-          false,
-          List.of(),
-          MachinePreparation.NONE);
+      this(installation, files, RecoveryOverview.Remaining.EVERYTHING, false, List.of());
     }
 
     public Survey(Installation installation, List<String> missingFiles) {
