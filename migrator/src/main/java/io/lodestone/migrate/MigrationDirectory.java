@@ -25,6 +25,8 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,6 +162,22 @@ public final class MigrationDirectory {
   /** What the process that runs the migration is doing; empty if there is none. */
   public Optional<MigrationActivity> activity() throws IOException {
     return new ActivityFile(path, scheduler).read();
+  }
+
+  /**
+   * The same, but only of a process that was alive after {@code time}. If it was killed just
+   * before, this waits up to ten seconds.
+   */
+  public Optional<MigrationActivity> awaitActivityAfter(Instant time)
+      throws IOException, InterruptedException {
+    Optional<MigrationActivity> first = activity();
+    Optional<MigrationActivity> latest = first;
+    // Any change proves it too, since another machine's clock may be behind.
+    while (latest.equals(first) && latest.filter(seen -> seen.at().isBefore(time)).isPresent()) {
+      scheduler.sleep(Duration.ofMillis(100));
+      latest = activity();
+    }
+    return latest;
   }
 
   /** What can go wrong unless the operator acts. */

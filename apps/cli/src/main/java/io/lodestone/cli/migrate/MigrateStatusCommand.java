@@ -17,6 +17,7 @@ import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.journal.Position;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -63,9 +64,10 @@ public final class MigrateStatusCommand implements Callable<Integer> {
       throw withoutJournal(
           opened, MigrationSettings.givenTo(given).builder().build().findLiveSide());
     }
+    Instant asked = Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
+    Optional<MigrationActivity> activity = opened.awaitActivityAfter(asked);
     List<JournalEntry> entries = opened.entries();
     MigrationReport journal = MigrationReport.of(entries);
-    Optional<MigrationActivity> activity = opened.activity();
     Report report = report(journal, activity.isPresent());
     report.fact("liveSide", Position.of(entries).liveSide());
     Optional<MigrationStatus> status = opened.status();
