@@ -115,6 +115,7 @@ public final class RemoteCalls<T extends AutoCloseable> {
     private final String host;
     private final Process process;
     private boolean hasAnswered;
+    private boolean pipeIsBroken;
     private int unanswered;
 
     Client(String host, Process process) {
@@ -126,7 +127,9 @@ public final class RemoteCalls<T extends AutoCloseable> {
     protected @Nullable Object handleInvocation(
         Object proxy, Method method, @Nullable Object[] arguments) throws IOException {
       if (method.getName().equals("close")) {
-        process.getOutputStream().close();
+        if (!pipeIsBroken) {
+          process.getOutputStream().close();
+        }
         Processes.onExit(process).completeOnTimeout(process, 10, TimeUnit.SECONDS).join().destroy();
         return null;
       }
@@ -154,7 +157,8 @@ public final class RemoteCalls<T extends AutoCloseable> {
         send(process.outputWriter(StandardCharsets.UTF_8), call);
         unanswered++;
       } catch (IOException e) {
-        throw ended(); // a broken pipe: the command has ended, and has said why
+        pipeIsBroken = true;
+        throw ended(); // the command has ended, and has said why
       }
     }
 
