@@ -8,6 +8,7 @@ import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.HostLookup;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -138,7 +139,7 @@ final class LeaderSearch {
     // The refusal may be that of another member, at which the login was tried.
     try (Socket probe = new Socket()) {
       probe.connect(
-          new InetSocketAddress(candidate.host(), candidate.port()),
+          new InetSocketAddress(HostLookup.addresses(candidate.host()).get(0), candidate.port()),
           Math.toIntExact(LeaseCalls.TIMEOUT.toMillis()));
       return false;
     } catch (IOException e) {
