@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import java.time.Duration;
 import static io.lodestone.cli.KubeadmLab.FOUNDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,7 +54,7 @@ final class InstallationScenario implements AutoCloseable {
       throws Exception {
     this.installer = installer;
     this.application = application;
-    this.ca = CertificateAuthority.named("etcd-ca", folder);
+    this.ca = CertificateAuthority.named("etcd-ca", folder, Duration.ofDays(365));
     this.lab = new KubeadmLab(EtcdRelease.of("3.5"), installer.layout);
     this.first = lab.machine("cp1");
     this.client = new LabEtcdctl(lab.machine("hub"), 2379);
@@ -98,7 +99,7 @@ final class InstallationScenario implements AutoCloseable {
       assertThat(first.query("find /etc -name agent.yaml -o -name 'lodestone-repair*'")).isEmpty();
       first.asAdmin(init);
     } else {
-      first.asAdmin(init + " --auto-repair");
+      assertThat(first.asAdmin(init + " --auto-repair")).contains("cp2: installed lodestone-repair");
     }
     assertThat(first.query("journalctl --no-pager --identifier sudo"))
         .contains("lodestone init")

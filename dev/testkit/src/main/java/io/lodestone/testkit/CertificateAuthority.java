@@ -36,7 +36,7 @@ import org.bouncycastle.util.io.pem.PemObject;
 
 /**
  * Issues TLS certificates for test clusters, and writes them and their private keys to PEM files.
- * All certificates are valid for a day. Thread-safe.
+ * By default, they are valid for a day. Thread-safe.
  */
 public final class CertificateAuthority {
   private static final AtomicLong SERIAL = new AtomicLong(1);
@@ -45,12 +45,14 @@ public final class CertificateAuthority {
   private final X500Name name;
   private final KeyPair keys;
   private final Path caFile;
+private final Duration lifetime;
 
-  private CertificateAuthority(Path folder, X500Name name, KeyPair keys, Path caFile) {
+  private CertificateAuthority(Path folder, X500Name name, KeyPair keys, Path caFile, Duration lifetime) {
     this.folder = folder;
     this.name = name;
     this.keys = keys;
     this.caFile = caFile;
+this.lifetime = lifetime;
   }
 
   /**
@@ -63,12 +65,17 @@ public final class CertificateAuthority {
   /** Makes an authority that writes its certificate, and all those it issues, to {@code folder}. */
   public static CertificateAuthority named(String commonName, Path folder)
       throws GeneralSecurityException, IOException, OperatorCreationException {
-    X500Name name = new X500Name("CN=" + commonName);
+return named(commonName, folder, Duration.ofDays(1));
+}
+
+/** The same, with this lifetime for all its certificates. */
+public static CertificateAuthority named(String commonName, Path folder, Duration lifetime) throws GeneralSecurityException, IOException, OperatorCreationException {
+X500Name name = new X500Name("CN=" + commonName);
     KeyPair keys = newKeys("EC");
-    X509v3CertificateBuilder builder = builder(name, name, keys);
+    X509v3CertificateBuilder builder = builder(name, name, keys, lifetime);
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
     Path file = write(folder.resolve(commonName + ".crt"), builder.build(signer(keys)));
-    return new CertificateAuthority(folder, name, keys, file);
+    return new CertificateAuthority(folder, name, keys, file, lifetime);
   }
 
   public Path caFile() {
@@ -149,7 +156,7 @@ public final class CertificateAuthority {
   private Identity issueWithNames(
       String commonName, KeyPair subject, KeyForm form, GeneralName... names)
       throws IOException, OperatorCreationException {
-    X509v3CertificateBuilder builder = builder(name, new X500Name("CN=" + commonName), subject);
+    X509v3CertificateBuilder builder = builder(name, new X500Name("CN=" + commonName), subject, lifetime);
     builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
     X509CertificateHolder certificate = builder.build(signer(keys));
     return new Identity(
@@ -166,13 +173,13 @@ public final class CertificateAuthority {
     return write(folder.resolve("revoked.crl"), builder.build(signer(keys)));
   }
 
-  private static X509v3CertificateBuilder builder(X500Name issuer, X500Name subject, KeyPair keys) {
+  private static X509v3CertificateBuilder builder(X500Name issuer, X500Name subject, KeyPair keys, Duration lifetime) {
     Instant now = Instant.now();
     return new JcaX509v3CertificateBuilder(
         issuer,
         BigInteger.valueOf(SERIAL.getAndIncrement()),
         Date.from(now.minus(Duration.ofHours(1))),
-        Date.from(now.plus(Duration.ofDays(1))),
+        Date.from(now.plus(lifetime)),
         subject,
         keys.getPublic());
   }

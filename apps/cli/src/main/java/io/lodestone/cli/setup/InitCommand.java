@@ -244,8 +244,9 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private MachineSetup machines(Path file, SettingsLocation location) {
-    return new MachineSetup(
-        Machine.local(), file, name, installation, autoRepair, location.environment(), this::say);
+Machine machine = Machine.local();
+String prefix = serve ? machine.hostName() + ": " : "";
+return new MachineSetup(machine, file, name, installation, autoRepair, location.environment(), step -> say(prefix + step));
   }
 
   private boolean hasSettingsForRepository(Path file, SettingsLocation location) {
