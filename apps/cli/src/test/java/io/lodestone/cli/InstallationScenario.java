@@ -1,6 +1,5 @@
 package io.lodestone.cli;
 
-import java.time.Duration;
 import static io.lodestone.cli.KubeadmLab.FOUNDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.lodestone.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.function.Executable;
@@ -99,7 +99,8 @@ final class InstallationScenario implements AutoCloseable {
       assertThat(first.query("find /etc -name agent.yaml -o -name 'lodestone-repair*'")).isEmpty();
       first.asAdmin(init);
     } else {
-      assertThat(first.asAdmin(init + " --auto-repair")).contains("cp2: installed lodestone-repair");
+      assertThat(first.asAdmin(init + " --auto-repair"))
+          .contains("cp2: installed lodestone-repair");
     }
     assertThat(first.query("journalctl --no-pager --identifier sudo"))
         .contains("lodestone init")

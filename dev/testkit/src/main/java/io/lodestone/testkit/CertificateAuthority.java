@@ -45,14 +45,15 @@ public final class CertificateAuthority {
   private final X500Name name;
   private final KeyPair keys;
   private final Path caFile;
-private final Duration lifetime;
+  private final Duration lifetime;
 
-  private CertificateAuthority(Path folder, X500Name name, KeyPair keys, Path caFile, Duration lifetime) {
+  private CertificateAuthority(
+      Path folder, X500Name name, KeyPair keys, Path caFile, Duration lifetime) {
     this.folder = folder;
     this.name = name;
     this.keys = keys;
     this.caFile = caFile;
-this.lifetime = lifetime;
+    this.lifetime = lifetime;
   }
 
   /**
@@ -65,12 +66,13 @@ this.lifetime = lifetime;
   /** Makes an authority that writes its certificate, and all those it issues, to {@code folder}. */
   public static CertificateAuthority named(String commonName, Path folder)
       throws GeneralSecurityException, IOException, OperatorCreationException {
-return named(commonName, folder, Duration.ofDays(1));
-}
+    return named(commonName, folder, Duration.ofDays(1));
+  }
 
-/** The same, with this lifetime for all its certificates. */
-public static CertificateAuthority named(String commonName, Path folder, Duration lifetime) throws GeneralSecurityException, IOException, OperatorCreationException {
-X500Name name = new X500Name("CN=" + commonName);
+  /** The same, with this lifetime for all its certificates. */
+  public static CertificateAuthority named(String commonName, Path folder, Duration lifetime)
+      throws GeneralSecurityException, IOException, OperatorCreationException {
+    X500Name name = new X500Name("CN=" + commonName);
     KeyPair keys = newKeys("EC");
     X509v3CertificateBuilder builder = builder(name, name, keys, lifetime);
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
@@ -156,7 +158,8 @@ X500Name name = new X500Name("CN=" + commonName);
   private Identity issueWithNames(
       String commonName, KeyPair subject, KeyForm form, GeneralName... names)
       throws IOException, OperatorCreationException {
-    X509v3CertificateBuilder builder = builder(name, new X500Name("CN=" + commonName), subject, lifetime);
+    X509v3CertificateBuilder builder =
+        builder(name, new X500Name("CN=" + commonName), subject, lifetime);
     builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
     X509CertificateHolder certificate = builder.build(signer(keys));
     return new Identity(
@@ -173,7 +176,8 @@ X500Name name = new X500Name("CN=" + commonName);
     return write(folder.resolve("revoked.crl"), builder.build(signer(keys)));
   }
 
-  private static X509v3CertificateBuilder builder(X500Name issuer, X500Name subject, KeyPair keys, Duration lifetime) {
+  private static X509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, KeyPair keys, Duration lifetime) {
     Instant now = Instant.now();
     return new JcaX509v3CertificateBuilder(
         issuer,

@@ -244,9 +244,16 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private MachineSetup machines(Path file, SettingsLocation location) {
-Machine machine = Machine.local();
-String prefix = serve ? machine.hostName() + ": " : "";
-return new MachineSetup(machine, file, name, installation, autoRepair, location.environment(), step -> say(prefix + step));
+    Machine machine = Machine.local();
+    String prefix = serve ? machine.hostName() + ": " : "";
+    return new MachineSetup(
+        machine,
+        file,
+        name,
+        installation,
+        autoRepair,
+        location.environment(),
+        step -> say(prefix + step));
   }
 
   private boolean hasSettingsForRepository(Path file, SettingsLocation location) {

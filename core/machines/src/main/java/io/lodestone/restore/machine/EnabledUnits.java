@@ -23,21 +23,25 @@ import org.jspecify.annotations.NullMarked;
 public record EnabledUnits(Machine machine, Installation installation, Path folder) {
 
   /**
-   * Returns warnings about what was changed or is left to do. A unit that was running although it
-   * is disabled stays so, since something else may be meant to start it.
+   * Returns warnings about what was changed beyond the plan, or is left to do. A unit that was
+   * running although it is disabled stays so, since something else may be meant to start it.
    */
   public List<String> enable() throws IOException, InterruptedException {
     List<String> warnings = new ArrayList<>();
     for (SystemdService service : units()) {
       if (hasState(service, "disabled")) {
         String subject = service.unit() + " on " + machine.hostName();
-        warnings.add(
-            !service.wanted() && tryEnable(service)
-                ? subject + " was disabled; it is enabled now, so that it starts after a reboot"
-                : subject
-                    + " is disabled; to start it after a reboot, run 'systemctl enable "
-                    + service.unit()
-                    + "'");
+        boolean announced = isScheduled(service);
+        if (service.wanted() || !tryEnable(service)) {
+          warnings.add(
+              subject
+                  + " is disabled; to start it after a reboot, run 'systemctl enable "
+                  + service.unit()
+                  + "'");
+        } else if (!announced) {
+          warnings.add(
+              subject + " was disabled; it is enabled now, so that it starts after a reboot");
+        }
       }
     }
     return warnings;
@@ -48,6 +52,10 @@ public record EnabledUnits(Machine machine, Installation installation, Path fold
     DurableFiles.replace(PrivateFiles.createDirectories(folder).resolve(unit), "");
   }
 
+  private boolean isScheduled(SystemdService service) {
+    return Files.exists(folder.resolve(service.unit()));
+  }
+
   private boolean tryEnable(SystemdService service) throws IOException, InterruptedException {
     schedule(service.unit());
     return new Systemctl(machine).attempt("enable", "--", service.unit()).exitCode() == 0;
@@ -56,7 +64,7 @@ public record EnabledUnits(Machine machine, Installation installation, Path fold
   /** Disables only the units that {@link #enable} has enabled. */
   public void undo() throws IOException, InterruptedException {
     for (SystemdService service : units()) {
-      if (Files.exists(folder.resolve(service.unit())) && hasState(service, "enabled")) {
+      if (isScheduled(service) && hasState(service, "enabled")) {
         new Systemctl(machine).disable(service.unit());
       }
     }
