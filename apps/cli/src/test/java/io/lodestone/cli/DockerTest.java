@@ -184,6 +184,7 @@ final class DockerTest {
     host.asAdmin("sudo lodestone migrate init --hosts admin@cp5");
     host.startInBackground("migration", LabMachine.AS_ADMIN + "sudo lodestone migrate run");
     host.awaitLine("migration", "STEADY");
+    assertThat(host.query("cat migration.log")).doesNotContain("chown");
     host.asAdmin("sudo lodestone migrate cutover");
     address = "cp5";
     verify("migrated");

@@ -430,8 +430,14 @@ public final class MigrationSettings {
     return new ParameterException(command.commandLine(), what);
   }
 
-  /** Returns the data directories that the migration writes for its destination. */
+  /**
+   * Returns the data directories that the migration writes, unless it delivers them to the hosts
+   * itself.
+   */
   List<Path> seedDirectories() {
+    if (strategy.hosts() > 0) {
+      return List.of();
+    }
     if (dataDir.isEmpty()) {
       return storeDir.stream().toList();
     }
