@@ -25,6 +25,27 @@ final class MachineHistoryTest {
   /** A rollback after a half-made change. The machine cp2 is dead. */
   private static final Path STORED = Path.of("src/test/resources/stored/machines-1.journal");
 
+  /** A move of three members with automatic repair, after the new member has started. */
+  private static final Path WITH_REPAIR = STORED.resolveSibling("machines-1-repair.journal");
+
+  @Test
+  void readsEveryKindOfChangeFromStoredJournals() throws IOException {
+    List<MachineChange> planned = new ArrayList<>();
+    for (Path file : List.of(STORED, WITH_REPAIR)) {
+      planned.addAll(MachineHistory.of(Journal.read(file)).plan().orElseThrow());
+    }
+
+    assertThat(planned).extracting(MachineChange::kind).contains(Kind.values());
+  }
+
+  @Test
+  void readsClusterOfDisabledRepair() throws IOException {
+    MachineHistory history = MachineHistory.of(Journal.read(WITH_REPAIR));
+
+    assertThat(history.stateBefore(new MachineChange(Kind.DISABLE_REPAIR, "admin@cp2")))
+        .hasValue("default");
+  }
+
   @Test
   void readsStoredJournal() throws IOException {
     List<JournalEntry> entries = Journal.read(STORED);
@@ -32,9 +53,6 @@ final class MachineHistoryTest {
 
     MachineChange halfMade = new MachineChange(Kind.MOVE_API_SERVER, "cp2");
     assertThat(Position.of(entries).stage()).isEqualTo(Stage.REMOVING_NEW_MEMBERS);
-    assertThat(history.plan().orElseThrow())
-        .extracting(MachineChange::kind)
-        .contains(Kind.values());
     assertThat(history.toUndo())
         .containsExactly(
             halfMade,
