@@ -432,10 +432,10 @@ public final class InitCommand implements Callable<Integer> {
     machines.remindOfKeyset(result);
     if (result.settings().files().isEmpty()) {
       say(
-          "etcd's certificates and settings are not kept, so this backup cannot rebuild a lost machine; "
+          "to keep etcd's certificates and settings too, "
               + (plain
-                  ? "only an encrypted backup keeps them"
-                  : "to keep them, run the agent on each member's machine with 'keep-files: auto'"));
+                  ? "use an encrypted backup"
+                  : "run the agent on each member's machine with 'keep-files: auto'"));
     }
     if (result.settings().notifications().isEmpty()) {
       say(
