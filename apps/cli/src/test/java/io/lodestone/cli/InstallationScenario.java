@@ -140,6 +140,8 @@ final class InstallationScenario implements AutoCloseable {
     bare.asAdmin("sudo -E lodestone recover --rejoin" + KubeadmAccidents.BACKUP);
     verify("last", FOUNDERS);
     bare.run("systemctl is-active lodestone-agent");
+    String unit = installer.usesStaticPods() ? "kubelet" : "etcd";
+    bare.run("test -e /etc/systemd/system/multi-user.target.wants/" + unit + ".service");
   }
 
   private void repairMember() throws Exception {

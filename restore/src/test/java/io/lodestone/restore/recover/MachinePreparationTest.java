@@ -7,6 +7,7 @@ import com.google.common.base.Verify;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.EnabledUnitsNote;
+import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Service;
@@ -112,6 +113,24 @@ final class MachinePreparationTest {
     assertThat(survey().missingFiles()).doesNotContain(EnabledUnitsNote.PATH);
     assertThat(member.planPreparation().units())
         .containsExactly("etcd-defrag.timer", "etcd.service");
+  }
+
+  @Test
+  void restoresAliasThatNamesItsUnitThroughLinkedDirectory() throws Exception {
+    String alias = "/etc/systemd/system/etcd3.service";
+    String unit = "[Service]\nExecStart=/usr/bin/etcd";
+    Files.createSymbolicLink(host.machine.resolve("/lib"), Path.of("usr/lib"));
+    keep(alias, unit);
+    keep("/usr/lib/systemd/system/etcd.service", unit);
+    kept.add(
+        new FileSetNotes(
+                List.of(new FileSetNotes.Link(alias, "../../../lib/systemd/system/etcd.service")))
+            .toFile());
+    survey();
+
+    member.putFilesBack(folder.resolve("saved"));
+
+    assertThat(host.machine.resolve(alias)).isSymbolicLink().hasContent(unit);
   }
 
   @Test

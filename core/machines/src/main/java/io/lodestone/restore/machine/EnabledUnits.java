@@ -29,9 +29,10 @@ public record EnabledUnits(Machine machine, Installation installation, Path fold
   public List<String> enable() throws IOException, InterruptedException {
     List<String> warnings = new ArrayList<>();
     for (SystemdService service : units()) {
-      if (hasState(service, "disabled")) {
+      // systemd calls a unit enabled once its alias is back, although no target wants it yet.
+      boolean announced = isScheduled(service);
+      if (announced || hasState(service, "disabled")) {
         String subject = service.unit() + " on " + machine.hostName();
-        boolean announced = isScheduled(service);
         if (service.wanted() || !tryEnable(service)) {
           warnings.add(
               subject

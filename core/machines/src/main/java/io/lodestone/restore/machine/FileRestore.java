@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -166,6 +167,8 @@ public final class FileRestore {
   public void putBack(Installation installation, Path saved)
       throws IOException, InterruptedException {
     List<KeptFile> pending = new ArrayList<>(kept);
+    // Links come last, since one may name its target by another path, such as /lib for /usr/lib.
+    pending.sort(Comparator.comparing(file -> notes.linkTarget(file.path()).isPresent()));
     while (!pending.isEmpty()) {
       KeptFile file =
           pending.stream().filter(one -> isReady(one, pending)).findFirst().orElse(pending.get(0));
