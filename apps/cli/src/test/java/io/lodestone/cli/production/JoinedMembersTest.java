@@ -1,5 +1,6 @@
 package io.lodestone.cli.production;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +20,7 @@ import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.server.DataDirectorySink;
+import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.production.ProductionCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -82,7 +84,7 @@ final class JoinedMembersTest {
     return RecoverySource.repository(repository(), ContentCipher.NONE, Optional.empty());
   }
 
-  /** Makes a machine in a folder that is set up for a member. Its systemctl does nothing. */
+  /** Makes a machine in a folder that is set up for a member. Its programs do nothing. */
   private Machine machineOf(int member) throws IOException {
     Path root = Files.createTempDirectory(folder, "machine");
     Files.copy(cluster.caFile(), root.resolve("ca"));
@@ -98,10 +100,11 @@ final class JoinedMembersTest {
             + " --advertise-client-urls="
             + cluster.endpoints().get(member)
             + "\n");
-    Path systemctl =
-        Files.writeString(
-            Files.createDirectories(root.resolve("usr/bin")).resolve("systemctl"), "#!/bin/sh\n");
-    assertThat(systemctl.toFile().setExecutable(true)).isTrue();
+    Path programs = Files.createDirectories(root.resolve("usr/bin"));
+    for (String name : List.of("systemctl", "etcd")) {
+      Path program = Files.writeString(programs.resolve(name), "#!/bin/sh\n");
+      assertThat(program.toFile().setExecutable(true)).isTrue();
+    }
     return new Machine(root, "host" + member, Optional.empty());
   }
 
@@ -124,6 +127,15 @@ final class JoinedMembersTest {
     Machine withoutCertificate = machineOf(0);
     Files.delete(withoutCertificate.resolve("/cert"));
     assertThatThrownBy(() -> plannedMembers(fromSnapshot(), withoutCertificate))
+        .hasMessageContaining("needs /cert");
+
+    Machine untrusted = machineOf(0);
+    CertificateAuthority.Identity foreign =
+        CertificateAuthority.named("foreign", untrusted.root(), Duration.ofDays(1))
+            .issuePkcs8("root");
+    Files.copy(foreign.certificate(), untrusted.resolve("/cert"), REPLACE_EXISTING);
+    Files.copy(foreign.key(), untrusted.resolve("/key"), REPLACE_EXISTING);
+    assertThatThrownBy(() -> plannedMembers(fromSnapshot(), untrusted))
         .hasMessageContaining("may still have a quorum");
 
     cluster.member(1).kill();
