@@ -70,6 +70,17 @@ public interface Machines extends Closeable {
     }
   }
 
+  /**
+   * Fails if a member or an API server may still run on one of these unreachable machines, which
+   * each have an old member. At least as many old members are down, and by default that is enough.
+   *
+   * @param answering the names of the old members that answer
+   * @param ofOldMembers as for {@link #requireApiServersGone}
+   */
+  default void requireShutDown(
+      List<String> unreachable, List<String> answering, boolean ofOldMembers)
+      throws IOException, InterruptedException {}
+
   /** Takes back a change that was made wholly, in part or not at all. It may be repeated. */
   void undo(MachineChange change, String stateBefore) throws IOException, InterruptedException;
 

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Looks for signs of life from the API servers whose machines ssh does not reach.
@@ -16,7 +18,40 @@ import java.util.List;
  * @param layout without those machines
  */
 record LostApiServers(Layout layout, Hosts hosts) {
-  /** Fails if one of them may still use the members of this side. */
+  private static final Logger LOG = LoggerFactory.getLogger(LostApiServers.class);
+
+  /**
+   * Fails unless each of these old members is on a machine that ssh reaches. The clients of any
+   * other cannot be listed.
+   */
+  void requireMembersElsewhere(List<String> names) throws IOException, InterruptedException {
+    List<String> missing = new ArrayList<>(names);
+    for (String name : layout.oldHosts()) {
+      if (missing.isEmpty()) {
+        return; // A machine whose member was retired cannot describe it.
+      }
+      try {
+        hosts
+            .ask(name, host -> host.oldMachine(layout.oldCluster()))
+            .member()
+            .ifPresent(member -> missing.remove(member.name()));
+      } catch (LodestoneException e) {
+        LOG.atWarn()
+            .addKeyValue("host", name)
+            .addKeyValue("reason", e.getMessage())
+            .log("cannot ask a machine for its member");
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw new LodestoneException(
+          "the old member "
+              + missing.get(0)
+              + " still answers, and is on no machine that ssh reaches",
+          "restore the access to its machine, or shut that down, and finish by force again");
+    }
+  }
+
+  /** Fails if one of the API servers may still use the members of this side. */
   void requireGone(boolean ofOldMembers) throws IOException, InterruptedException {
     Connections clients = new ConnectedClients(layout, hosts).list(ofOldMembers, Instant.now());
     if (clients.programs().isEmpty() && clients.error().isEmpty()) {

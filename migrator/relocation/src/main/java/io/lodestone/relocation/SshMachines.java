@@ -173,6 +173,15 @@ public final class SshMachines implements Machines {
     new LostApiServers(layout.withoutOldHosts(unreachable), hosts).requireGone(ofOldMembers);
   }
 
+  @Override
+  public void requireShutDown(
+      List<String> unreachable, List<String> answering, boolean ofOldMembers)
+      throws IOException, InterruptedException {
+    LostApiServers lost = new LostApiServers(layout.withoutOldHosts(unreachable), hosts);
+    lost.requireMembersElsewhere(answering);
+    lost.requireGone(ofOldMembers);
+  }
+
   private void startMember(Layout.Target target, Map<String, String> joining)
       throws IOException, InterruptedException {
     OldMachines old = OldMachines.survey(layout, hosts);

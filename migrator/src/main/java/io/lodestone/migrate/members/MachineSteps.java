@@ -175,6 +175,13 @@ final class MachineSteps implements AutoCloseable {
     return withMember;
   }
 
+  void requireShutDown(List<String> unreachable, List<String> answering, boolean ofOldMembers)
+      throws InterruptedException {
+    perform(
+        "confirm the shutdown of " + String.join(", ", unreachable),
+        () -> machines.orElseThrow().requireShutDown(unreachable, answering, ofOldMembers));
+  }
+
   private boolean isUnreachable(MachineChange change) throws InterruptedException {
     return ask("check " + change.member(), () -> machines.orElseThrow().isUnreachable(change));
   }

@@ -297,11 +297,18 @@ public final class MemberReplacement implements TransferMethod, Transition {
   }
 
   /**
-   * Fails unless an old member is down for each machine whose API server is given up. A failure of
-   * ssh alone, as with an expired key, does not show that a machine is gone.
+   * Fails unless each machine whose API server is given up is down. A failure of ssh alone, as with
+   * an expired key, does not show that a machine is gone.
    */
-  private void requireGone(List<String> unreachable, Membership members) {
-    if (!unreachable.isEmpty() && members.countSilent(oldMembers()) < unreachable.size()) {
+  private void requireGone(List<String> unreachable, Membership members, boolean ofOldMembers)
+      throws InterruptedException {
+    if (unreachable.isEmpty()) {
+      return;
+    }
+    List<Member> listed = members.list();
+    Set<Long> old = oldMembers();
+    Set<Long> silent = members.silent(old);
+    if (silent.size() < unreachable.size()) {
       throw new LodestoneException(
               "cannot reach "
                   + String.join(", ", unreachable)
@@ -309,6 +316,12 @@ public final class MemberReplacement implements TransferMethod, Transition {
               "restore the access to that machine, or shut it down, and finish by force again")
           .remediedBy(MigrationRemedy.FORCE_FINISH);
     }
+    List<String> answering =
+        listed.stream()
+            .filter(one -> old.contains(one.getID()) && !silent.contains(one.getID()))
+            .map(Member::getName)
+            .toList();
+    machines.requireShutDown(unreachable, answering, ofOldMembers);
   }
 
   private static LodestoneException superseded(String request) {
@@ -392,7 +405,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
       members.awaitRemovable(oldMembers(), needed);
       machines.verify(forced);
     }
-    requireGone(machines.retrySkippedMoves(), members);
+    requireGone(machines.retrySkippedMoves(), members, /* ofOldMembers= */ true);
     yieldToRollback();
     tracker.commitTo(Phase.REMOVE_MEMBERS, Map.of());
     stopWatching();
@@ -427,7 +440,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
     awaitReturnOfClients(forced);
     stopWatching();
     Membership members = membershipAfterCutover(forced);
-    requireGone(machines.retrySkippedReturns(), members);
+    requireGone(machines.retrySkippedReturns(), members, /* ofOldMembers= */ false);
     removeNewMembers(members, forced ? Staying.MAJORITY : Staying.ALL);
     tracker.enter(Phase.DONE);
     tracker.recordResult(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));

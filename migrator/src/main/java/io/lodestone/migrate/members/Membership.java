@@ -221,14 +221,14 @@ public final class Membership {
     return running;
   }
 
-  /** Counts those of these members that do not answer, with or without a leader. */
-  long countSilent(Set<Long> ids) {
+  /** Returns those of these members that do not answer, with or without a leader. */
+  Set<Long> silent(Set<Long> ids) {
     Set<Long> silent = new HashSet<>(ids);
     for (Endpoint endpoint : cluster.endpoints()) {
       boolean unused =
           answers(() -> silent.remove(cluster.status(endpoint).getHeader().getMemberId()));
     }
-    return silent.size();
+    return silent;
   }
 
   /** The endpoints of the voters that answer, by their ids. */

@@ -60,6 +60,11 @@ final class SimulatedMembers implements MemberCalls {
     started.add(name);
   }
 
+  /** Stops a member whose machine keeps running. */
+  void stop(String name) {
+    started.remove(name);
+  }
+
   void crash(String machine) {
     down.add(machine);
   }

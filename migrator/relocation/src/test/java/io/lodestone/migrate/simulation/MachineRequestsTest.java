@@ -116,6 +116,40 @@ final class MachineRequestsTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void forcedFinishKeepsOldMembersIfSilentMemberIsOnAnotherMachine(boolean thatMachineRuns) {
+    whileFirstApiServerMoves(
+        (world, operator) -> {
+          world.clientStays = false;
+          world.simulation.runUntil(() -> apiServer(world, "old2") == State.HALFWAY, PATIENCE);
+          world.withoutSsh.add("old3");
+          if (thatMachineRuns) {
+            world.members.stop("old1");
+          } else {
+            world.crash("old1");
+          }
+
+          run(world, operator, Command.FORCE_FINISH);
+          assertThat(world.members.names()).containsAll(world.oldNames);
+
+          world.crash("old3");
+          run(world, operator, Command.FORCE_FINISH);
+          assertThat(world.stage()).isEqualTo(Stage.DONE);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"old2, FINISH, DONE", "old1, ROLLBACK, ROLLED_BACK"})
+  void forceKeepsMembersWhileApiServerOutlivesItsOwnMember(
+      String machine, Command request, Stage end) {
+    whileFirstApiServerMoves(
+        (world, operator) -> {
+          world.members.stop(machine);
+          assertForceWaitsForShutdown(world, operator, machine, request, end);
+        });
+  }
+
   @Test
   void forcedRollbackKeepsNewMembersForRunningMachineWithoutSsh() {
     whileFirstApiServerMoves(
@@ -138,19 +172,22 @@ final class MachineRequestsTest {
       String machine, Command request, Stage end) {
     whileFirstApiServerMoves(
         List.of(machine),
-        (world, operator) -> {
-          world.withoutSsh.add(machine);
-          world.clientStays = true;
-          world.clientAtNewMembers = true;
+        (world, operator) -> assertForceWaitsForShutdown(world, operator, machine, request, end));
+  }
 
-          run(world, operator, request);
-          run(world, operator, Command.FORCE_FINISH);
-          assertThat(world.members.names()).containsAll(world.oldNames).containsAll(world.newNames);
+  private static void assertForceWaitsForShutdown(
+      ReplacementWorld world, Operator operator, String machine, Command request, Stage end) {
+    world.withoutSsh.add(machine);
+    world.clientStays = true;
+    world.clientAtNewMembers = true;
 
-          world.crash(machine);
-          run(world, operator, Command.FORCE_FINISH);
-          assertThat(world.stage()).isEqualTo(end);
-        });
+    run(world, operator, request);
+    run(world, operator, Command.FORCE_FINISH);
+    assertThat(world.members.names()).containsAll(world.oldNames).containsAll(world.newNames);
+
+    world.crash(machine);
+    run(world, operator, Command.FORCE_FINISH);
+    assertThat(world.stage()).isEqualTo(end);
   }
 
   @Test
