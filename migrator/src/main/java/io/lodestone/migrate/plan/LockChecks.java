@@ -50,7 +50,7 @@ public final class LockChecks {
       checks.add(expiringSource(options.fence()));
     }
     if (checks.isEmpty()) {
-      checks.add(held());
+      checks.add(held(options));
     }
     if (options.keepWayBack()) {
       checks.add(ofRollback(options, source));
@@ -59,13 +59,14 @@ public final class LockChecks {
     return checks;
   }
 
-  private static PreflightCheck held() {
+  /** A migration that sets up the new members gives them the flags itself. */
+  private static PreflightCheck held(MigrationOptions options) {
     return new PreflightCheck(
         NAME,
         Verdict.FINE,
         "the destination holds each lease until its client has left the source, so locks stay safe"
             + " if the migration's process dies",
-        DESTINATION_FLAGS);
+        options.strategy().machines().isPresent() ? "" : DESTINATION_FLAGS);
   }
 
   private static PreflightCheck throughApi() {
