@@ -185,17 +185,18 @@ public final class ClusterTransition implements Transition, Closeable {
 
   @Override
   public void refresh() throws IOException, InterruptedException {
-    if (completedRollback.isPresent() && tracker.stage() == Stage.RETURNED) {
-      Rollback completed = completedRollback.get();
-      completedRollback = Optional.empty();
-      cleanUpAfter(completed);
-    }
     if (comparisonDue
         && tracker.stage() != Stage.ROLLING_BACK
         && tracker.stage() != Stage.FINISHING) {
       comparisonDue = false;
       following.close();
       comparison.start();
+    }
+    // This can take longer than the source keeps the revision that the comparison needs.
+    if (completedRollback.isPresent() && tracker.stage() == Stage.RETURNED) {
+      Rollback completed = completedRollback.get();
+      completedRollback = Optional.empty();
+      cleanUpAfter(completed);
     }
     comparison.collect();
     if (keeper.isPresent() && guard().knowsActiveLeases()) {

@@ -135,6 +135,14 @@ final class LateComparison implements AutoCloseable {
     run.tracker()
         .recordResult(
             Event.PROVED, Map.of("proof", MigrationReport.INCOMPLETE_PROOF, "message", message));
+    if (run.tracker().stage().awaitsReturn()) {
+      failure =
+          Optional.of(
+              new VerificationException(
+                  message,
+                  "the rollback needs no further step; running digests were equal, so only damage on a member's disk is unchecked"));
+      return;
+    }
     VerificationException incomplete =
         new VerificationException(
             message,

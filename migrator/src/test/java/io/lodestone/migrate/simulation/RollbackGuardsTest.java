@@ -14,6 +14,7 @@ import io.lodestone.migrate.simulation.Operator.Invocation;
 import io.lodestone.migrate.simulation.ScriptedMigration.Option;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -557,5 +558,33 @@ final class RollbackGuardsTest {
 
     move.awaitStage(Stage.ROLLED_BACK);
     assertThat(move.world.facts.indexRaises).isEqualTo(2);
+  }
+
+  @Test
+  void comparesBothSidesWithoutWaitingForSlowCleanUp() {
+    cutOverAndWrite(Option.KEEP_ROLLBACK, Option.LATE_PROOF);
+    move.world.cleanUpTime = Optional.of(Duration.ofSeconds(40));
+    move.run(Command.ROLLBACK);
+
+    move.pass(10);
+    writeAndCompactSource();
+
+    move.awaitSuccess(move.runner);
+  }
+
+  @Test
+  void advisesNoFinishIfRollbackEndsWithoutComparison() {
+    cutOverAndWrite(Option.KEEP_ROLLBACK, Option.LATE_PROOF);
+    move.when(() -> !move.source.isFenced(), this::writeAndCompactSource);
+    move.start(Command.ROLLBACK);
+
+    assertThat(move.awaitFailure(move.runner)).hasMessageContaining("is compacted");
+    assertThat(move.stage()).isEqualTo(Stage.ROLLED_BACK);
+    assertThat(move.runner.advice()).isEmpty();
+  }
+
+  private void writeAndCompactSource() {
+    move.source.put("later", "");
+    move.source.compact(move.source.revision());
   }
 }

@@ -166,9 +166,13 @@ final class SimulatedRecording implements Recording {
     return Maps.filterValues(backend.destination().describe(expired), LeaseTtl::isExpired).keySet();
   }
 
-  /** Does nothing, since those leases expire by themselves. */
+  /** Revokes nothing, since those leases expire by themselves. */
   @Override
-  public void revokeOtherLeases(Set<LeaseId> live) {}
+  public void revokeOtherLeases(Set<LeaseId> live) throws InterruptedException {
+    if (world.cleanUpTime.isPresent()) {
+      backend.process.sleep(world.cleanUpTime.get());
+    }
+  }
 
   @Override
   public void endAttempt() {}

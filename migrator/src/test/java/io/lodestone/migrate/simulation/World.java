@@ -41,6 +41,9 @@ final class World {
   /** The last revision that a recording receives. */
   long recordingStopsAt = Long.MAX_VALUE;
 
+  /** How long it takes to revoke the source's surplus leases after a rollback. */
+  Optional<Duration> cleanUpTime = Optional.empty();
+
   /** Whether the next command is started with a way to retire the source. */
   boolean retiresSource;
 
