@@ -141,27 +141,40 @@ public final class StartupRepair {
       listener.startBlocked();
       listener.planning(data.detail());
       RepairThrottle throttle = new RepairThrottle(site, data.detail(), backup, listener);
-      if (site.isContainer()) {
-        throttle.requireDue();
-        return repair(Optional.empty(), throttle, access, backup, listener);
-      }
-      try (StateDirectory state =
-          StateDirectory.open(machine, environment.scheduler(), Duration.ZERO)) {
-        if (StateDirectory.isChanging(machine)) {
-          throw new LodestoneException(
-                  "a recovery is in progress on " + machine.hostName(),
-                  "rerun the command that started it")
-              .remediedBy(RecoveryRemedy.UNDO);
+      throttle.requireDue();
+      try {
+        return site.isContainer()
+            ? repair(Optional.empty(), throttle, access, backup, listener)
+            : repairUnderLock(throttle, access, backup, listener);
+      } catch (IOException | UncheckedIOException | LodestoneException e) {
+        if (e instanceof LodestoneException known
+            && known.remedies().equals(List.of(RecoveryRemedy.REJOIN))) {
+          known.remediedBy(site.rejoinRemedy());
         }
-        throttle.requireDue();
-        Installation member = starting.installation();
-        return member
-            .platform()
-            .whileStopped(
-                machine,
-                member,
-                () -> repair(Optional.of(state), throttle, access, backup, listener));
+        throttle.recordFailure(e);
+        throw e;
       }
+    }
+  }
+
+  private Result repairUnderLock(
+      RepairThrottle throttle, Access access, RepairBackup backup, RecoveryListener listener)
+      throws IOException, InterruptedException {
+    try (StateDirectory state =
+        StateDirectory.open(machine, environment.scheduler(), Duration.ZERO)) {
+      if (StateDirectory.isChanging(machine)) {
+        throw new LodestoneException(
+                "a recovery is in progress on " + machine.hostName(),
+                "rerun the command that started it")
+            .remediedBy(RecoveryRemedy.UNDO);
+      }
+      Installation member = starting.installation();
+      return member
+          .platform()
+          .whileStopped(
+              machine,
+              member,
+              () -> repair(Optional.of(state), throttle, access, backup, listener));
     }
   }
 
@@ -221,22 +234,13 @@ public final class StartupRepair {
       RepairBackup backup,
       RecoveryListener listener)
       throws IOException, InterruptedException {
-    try {
-      site.load();
-      endAttempt(backup, listener);
-      DataCondition data = progressCheck(access, listener).withProvenLoss(starting.check(0));
-      try (LocalMember member = openMember(state, access)) {
-        RepairFindings found =
-            new RepairFindings(machine, site, starting, member, backup, state, data);
-        return carryOut(RepairDecision.of(found), found, throttle, listener);
-      }
-    } catch (IOException | UncheckedIOException | LodestoneException e) {
-      if (e instanceof LodestoneException known
-          && known.remedies().equals(List.of(RecoveryRemedy.REJOIN))) {
-        known.remediedBy(site.rejoinRemedy());
-      }
-      throttle.recordFailure(e);
-      throw e;
+    site.load();
+    endAttempt(backup, listener);
+    DataCondition data = progressCheck(access, listener).withProvenLoss(starting.check(0));
+    try (LocalMember member = openMember(state, access)) {
+      RepairFindings found =
+          new RepairFindings(machine, site, starting, member, backup, state, data);
+      return carryOut(RepairDecision.of(found), found, throttle, listener);
     }
   }
 

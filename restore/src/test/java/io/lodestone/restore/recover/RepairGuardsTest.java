@@ -14,6 +14,7 @@ import io.lodestone.restore.recover.SimulatedOperator.Choice;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.restore.repair.StartHistory;
+import io.lodestone.testkit.simulation.SimulatedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -268,6 +269,25 @@ final class RepairGuardsTest extends RepairFixture {
           .isEmpty();
     }
     assertRefused("a recovery is in progress");
+    assertThat(told("failing")).singleElement().asString().contains("a recovery is in progress");
+  }
+
+  @Test
+  void backsOffAndReportsOnceWhileLockIsHeld() throws Exception {
+    start(1);
+    wipe();
+    SimulatedProcess other = simulation.newProcess("recover");
+    StateDirectory lock = StateDirectory.open(machine.seenBy(other), other, Duration.ZERO);
+    try (lock) {
+      for (int attempt = 0; attempt < 5; attempt++) {
+        assertRefused("another recovery is running");
+      }
+      assertRefused("the next attempt is at");
+    }
+    assertThat(told("failing")).singleElement().asString().contains("another recovery is running");
+
+    simulation.runFor(Duration.ofMinutes(1));
+    assertThat(boot()).isEqualTo(RESTORE);
   }
 
   @Test
