@@ -2,12 +2,15 @@ package io.lodestone.restore;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.auth.Bcrypt;
 import io.lodestone.etcdfile.wal.LeaseCheckpoints;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.MemberList;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.UsedRevisions;
+import io.lodestone.repository.V2Note;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.restore.users.RootPasswordSink;
 import io.lodestone.revisions.LeasePolicy;
@@ -20,6 +23,7 @@ import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.leases.LeaseRepairStream;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,6 +119,7 @@ public final class FullRestore {
       TransferReport transfer = write(state, folders, rules, reportedMembers(source));
       folders.keep();
       warnOfImportedSnapshots(transfer);
+      source.history().ifPresent(this::reportV2Keys);
       source.recordRestore();
       start.ifPresent(source::recordStart);
       if (target instanceof DataDirectories directories) {
@@ -173,6 +178,18 @@ public final class FullRestore {
               "this lineage has only imported snapshots, so the bump counts from the newest of"
                   + " them; if the cluster has written more than a million revisions since then,"
                   + " restore again with a number");
+    }
+  }
+
+  private void reportV2Keys(RepositorySource history) {
+    try {
+      if (V2Note.read(history.notes()).hasKeys()) {
+        restore.listener().v2KeysLeftOut();
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      restore
+          .listener()
+          .warning("cannot tell whether the cluster had v2 keys: " + FailureText.of(e));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import io.lodestone.repository.V2Note;
 import io.lodestone.restore.keys.KeyDifference;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.util.Optional;
@@ -48,6 +49,11 @@ public interface RestoreListener {
 
   /** Reports the leased keys whose holder changed after the point of a finished restore, if any. */
   default void holdersCompared(HolderChanges changes) {}
+
+  /** Reports that the backed-up cluster had v2 keys, which a finished restore lacks. */
+  default void v2KeysLeftOut() {
+    warning(V2Note.NOT_RESTORED);
+  }
 
   /** Reports how many selected keys have been compared with the cluster, beginning with 0. */
   default void keysCompared(long keys) {}

@@ -45,6 +45,10 @@ public interface RecoveryListener extends RestoreListener {
             + " has changes of users, roles or authentication that the backup lacks");
   }
 
+  /** Does nothing, since a recovery warns of them in its plan. */
+  @Override
+  default void v2KeysLeftOut() {}
+
   /** Reports members of the old cluster, by name or peer URL, that the new one does not have. */
   default void membersLeftOut(List<String> names) {
     warning(

@@ -1,0 +1,44 @@
+package io.lodestone.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.V2Note;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.archive.SnapshotImport;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NullMarked
+final class V2WarningTest implements RestoreListener {
+  private static final String SNAPSHOT = "src/test/resources/io/lodestone/restore/archive/kops.gz";
+
+  private final List<String> warnings = new ArrayList<>();
+
+  @Override
+  public void warning(String text) {
+    warnings.add(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void warnsIfBackupNotesV2Keys(boolean noted, @TempDir Path folder) throws Exception {
+    String address = folder.resolve("backup").toString();
+    try (Repository repository = Repository.openOrCreate(ObjectStores.open(address))) {
+      SnapshotImport.of(List.of(SNAPSHOT)).into(repository);
+      new V2Note(noted).record(repository.source(repository.lineages().get(0)).notes());
+    }
+
+    Restore.from(RestoreSource.repository(address))
+        .reportingTo(this)
+        .into(RestoreTarget.snapshotFile(folder.resolve("restored.db")))
+        .run();
+
+    assertThat(warnings.contains(V2Note.NOT_RESTORED)).isEqualTo(noted);
+  }
+}
