@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Asks all platforms for a machine's members, and chooses one. Confined to one thread. */
 public final class InstallationFinder {
@@ -144,6 +145,14 @@ public final class InstallationFinder {
   /** Returns all members that can be described, of any cluster. */
   public List<MemberDescription> all() throws IOException, InterruptedException {
     return scan(Optional.empty(), name -> true).described();
+  }
+
+  /** Whether a retirement has left nothing for {@link #find} to find. */
+  boolean findsOnlyRetired(Optional<String> named) throws IOException, InterruptedException {
+    return Stream.of(Installation.Kind.values())
+            .filter(kind -> named.map(kind.toString()::equals).orElse(true))
+            .anyMatch(kind -> Platforms.of(kind).hasRetiredMember(machine))
+        && choose(named).isEmpty();
   }
 
   /** Returns those of them that have one of the cluster's URLs. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -70,5 +71,29 @@ final class MemberChoiceTest {
 
     old.platform().retire(host.machine, old);
     assertThat(finder.findMemberOrControlPlane(Optional.empty()).hasMember()).isFalse();
+  }
+
+  @Test
+  void refusesToRetireBackedUpMemberUnlessNamed() throws Exception {
+    InstallationRecord.save(host.machine, finder().describeMain(Optional.empty()), "1f");
+
+    assertThatThrownBy(() -> MemberRetirement.retire(host.machine, Optional.empty(), List.of()))
+        .hasMessageContaining("several members");
+    MemberRetirement.retire(host.machine, Optional.of("etcd-events"), List.of());
+
+    assertThat(new Systemctl(host.machine).isActive("etcd.service")).isTrue();
+    assertThat(new Systemctl(host.machine).isActive("etcd-events.service")).isFalse();
+  }
+
+  @Test
+  void repeatsRetirementOfStaticPodWithoutStoppingOtherMember() throws Exception {
+    Files.delete(host.machine.resolve("/etc/systemd/system/etcd.service"));
+    host.write("/etc/kubernetes/lodestone-retired/etcd.yaml", "");
+
+    assertThatThrownBy(() -> MemberRetirement.retire(host.machine, Optional.empty(), List.of()))
+        .hasMessageContaining("a retired one");
+    MemberRetirement.retire(host.machine, Optional.of("kubeadm"), List.of());
+
+    assertThat(new Systemctl(host.machine).isActive("etcd-events.service")).isTrue();
   }
 }
