@@ -4,6 +4,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Lists;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.files.KeptFile;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,6 +102,22 @@ final class DockerPlatform implements Platform {
   @Override
   public List<String> programs(MemberDescription member) {
     return List.of("docker");
+  }
+
+  /** Where an engine runs, {@link #describe} has checked this. Kept files alone have no engine. */
+  @Override
+  public List<StartProblem> problems(
+      Machine preview, Installation installation, List<KeptFile> kept) throws IOException {
+    DockerContainer container = containerOf(installation);
+    return container.canBeCreated(preview, installation.dataDirectory())
+            || new DockerEngine(preview).isRunning()
+        ? List.of()
+        : List.of(
+            new StartProblem(
+                "no kept file creates container "
+                    + container.name()
+                    + " with its volume on a bare machine",
+                "run it from a compose file or a unit, on a named volume or a bind mount; or start Docker and create it by hand before a recovery"));
   }
 
   @Override

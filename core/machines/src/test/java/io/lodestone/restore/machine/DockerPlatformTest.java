@@ -135,6 +135,22 @@ final class DockerPlatformTest extends PlatformContract {
   }
 
   @Test
+  void reportsContainerThatBareMachineCannotCreate() throws Exception {
+    StartCheck check = StartCheck.of(host.machine, find(), List.of());
+    host.endProcesses();
+    assertThat(check.settingsProblems()).isEmpty();
+
+    Files.delete(host.machine.resolve("/srv/app/compose.yaml"));
+    assertThat(check.settingsProblems())
+        .singleElement()
+        .asString()
+        .contains("no kept file creates");
+
+    listProcesses("etcd");
+    assertThat(check.settingsProblems()).isEmpty();
+  }
+
+  @Test
   void refusesToStartContainerWithOtherMounts() throws Exception {
     Installation planned = find();
     change("/Mounts/0", "Destination", "/elsewhere");
