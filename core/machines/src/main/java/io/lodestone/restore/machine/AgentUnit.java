@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -82,7 +83,7 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
    * Repeats the sandbox's capabilities, since this one would be the only one without the sandbox.
    */
   private void allowObservation() throws IOException, InterruptedException {
-    if (new InstallationFinder(machine).all().stream().anyMatch(MemberDescription::observed)) {
+    if (needsObservation()) {
       FileOwners.createOpenDirectories(machine.resolve(PATH + ".d"));
       writeReadable(
           machine.resolve(OBSERVATION),
@@ -95,6 +96,23 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
                       "# A wrapper starts etcd, so the agent reads etcd's variables from /proc.\n[Service]\n",
                       "\nCapabilityBoundingSet=CAP_SYS_PTRACE\n")));
     }
+  }
+
+  /**
+   * Whether a wrapper hides a backed-up member; or any member, if the settings do not say which.
+   */
+  boolean needsObservation() throws IOException, InterruptedException {
+    List<MemberDescription> members = new InstallationFinder(machine).all();
+    if (members.stream().noneMatch(MemberDescription::observed)) {
+      return false;
+    }
+    YamlNode clusters = YamlNode.read(settings).get("clusters");
+    return clusters.names().stream()
+        .map(
+            name ->
+                new EtcdSettings(clusters.get(name).get("source").flagValues()).list("endpoints"))
+        .map(urls -> members.stream().filter(member -> member.hasAnyUrl(urls)).toList())
+        .anyMatch(own -> own.isEmpty() || own.stream().anyMatch(MemberDescription::observed));
   }
 
   private static String sandboxText() throws IOException {

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What is known about a unit's etcd from its process, now or when it was recorded. Either counts
@@ -18,6 +20,8 @@ record UnitObservation(
     UnitFile unit,
     Optional<EtcdProcess> process,
     Optional<InstallationRecord> recorded) {
+  private static final String INITIAL_CLUSTER = "ETCD_INITIAL_CLUSTER";
+
   static UnitObservation of(MachineScan scan, UnitFile unit)
       throws IOException, InterruptedException {
     List<EtcdProcess> inUnit =
@@ -58,7 +62,8 @@ record UnitObservation(
       throws IOException {
     List<String> changed = new ArrayList<>();
     for (String path : startFiles) {
-      if (isNewer(path, running) && !hasSameVariables(path, running)) {
+      if (isNewer(path, running)
+          && (!hasSameVariables(path, running) || hasLostVariable(running, startFiles))) {
         changed.add(path);
       }
     }
@@ -88,8 +93,21 @@ record UnitObservation(
   private boolean hasSameVariables(String path, EtcdProcess running) throws IOException {
     return unit.environmentFiles().contains(path)
         && UnitFile.variablesIn(machine.text(path).orElse("")).entrySet().stream()
-            .filter(variable -> !variable.getKey().startsWith("ETCD_INITIAL_CLUSTER"))
+            .filter(variable -> !variable.getKey().startsWith(INITIAL_CLUSTER))
             .allMatch(running.launch().variables().entrySet()::contains);
+  }
+
+  /** Whether the process has a setting that neither the unit nor its scripts name any more. */
+  private boolean hasLostVariable(EtcdProcess running, List<String> startFiles) throws IOException {
+    Set<String> lost =
+        new HashSet<>(EtcdSettings.ownVariables(running.launch().variables()).keySet());
+    lost.removeIf(name -> name.startsWith(INITIAL_CLUSTER) || unit.environment().containsKey(name));
+    for (String path : startFiles) {
+      if (!unit.environmentFiles().contains(path)) {
+        lost.removeIf(machine.text(path).orElse("")::contains);
+      }
+    }
+    return !lost.isEmpty();
   }
 
   /** Explains why {@link #launch} is empty although etcd was seen. */

@@ -13,6 +13,8 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class UnitObservationTest {
   private static final String UNIT = "/etc/systemd/system/etcd.service";
@@ -81,6 +83,20 @@ final class UnitObservationTest {
   }
 
   @Test
+  void noticesVariableRemovedFromEnvironmentFile() throws Exception {
+    host.listProcess(
+        "/bin/sh",
+        Instant.now().minusSeconds(600),
+        "/opt/db/etcd",
+        "ETCD_DATA_DIR=data ETCD_WAL_DIR=/wal");
+    host.write("/etc/etcd.env", "ETCD_WAL_DIR=/wal");
+    assertThatThrownBy(this::describe).hasMessageNotContaining("/etc/etcd.env");
+
+    host.write("/etc/etcd.env", "#ETCD_WAL_DIR=/wal");
+    assertThatThrownBy(this::describe).hasMessageContaining("/etc/etcd.env");
+  }
+
+  @Test
   void refusesRecordOfAnotherHost() throws Exception {
     recordAndStop();
     InstallationFinder renamed = new InstallationFinder(new Machine(root, "cp9", Optional.empty()));
@@ -125,5 +141,22 @@ final class UnitObservationTest {
       host.write(RECORD, json.substring(0, length));
       assertThat(InstallationRecord.read(host.machine, "etcd.service")).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1:2379,true", "192.0.2.1:2383,false", "balancer:1,true"})
+  void letsAgentObserveUnlessOnlyAnotherClusterHasWrapper(String endpoint, boolean needed)
+      throws Exception {
+    host.unit(
+        "/etc/systemd/system/plain.service",
+        "ExecStart=/usr/bin/etcd --advertise-client-urls=http://192.0.2.1:2383");
+    host.write(
+        AgentFiles.SETTINGS, "clusters: {main: {source: {endpoints: ['" + endpoint + "']}}}");
+
+    AgentUnit agent =
+        new AgentUnit(
+            host.machine, Path.of("lodestone"), host.machine.resolve(AgentFiles.SETTINGS));
+
+    assertThat(agent.needsObservation()).isEqualTo(needed);
   }
 }
