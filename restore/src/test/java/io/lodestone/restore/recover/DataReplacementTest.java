@@ -99,11 +99,19 @@ final class DataReplacementTest {
     FileOwners.setOwner(data.resolve("member"), "1001", Optional.empty());
     DataReplacement replacement = DataReplacement.ofEtcd(data, "first");
 
-    replacement.stage(Optional.of("1003"), staged -> write(staged.data(), "new"));
+    replacement.stage(
+        Optional.of("1003"),
+        staged -> {
+          write(staged.data(), "new");
+          Files.createSymbolicLink(staged.data().resolve("link"), data.resolve("notes"));
+        });
     replacement.install();
 
     assertThat(Files.getAttribute(data.resolve("member/db"), "unix:uid")).isEqualTo(1003);
     assertThat(Files.getAttribute(data, "unix:uid")).isEqualTo(1003);
+    assertThat(Files.getAttribute(data.resolve("notes"), "unix:uid"))
+        .as("the link's target")
+        .isEqualTo(0);
   }
 
   @Test
@@ -139,6 +147,19 @@ final class DataReplacementTest {
     inside.run(directory -> write(directory, "new"));
 
     assertThat(inside.keepingOldDataOn(data.getParent()).oldData()).isEqualTo(inside.oldData());
+  }
+
+  @Test
+  void keepsOldDataInsideLinkedDirectoryAndBesideMissingOne(@TempDir Path volume) throws Exception {
+    Path link = Files.createSymbolicLink(volume.resolve("data"), data);
+
+    assertThat(DataReplacement.ofEtcd(link, "first").keepingOldDataOn(volume).oldData())
+        .startsWithRaw(link);
+    assertThat(
+            DataReplacement.ofEtcd(volume.resolve("lost/data"), "first")
+                .keepingOldDataOn(volume)
+                .oldData())
+        .isEqualTo(volume.resolve("lost/lodestone-recover-first/old"));
   }
 
   private static void write(Path directory, String content) throws IOException {

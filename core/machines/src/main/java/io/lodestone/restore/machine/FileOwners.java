@@ -6,6 +6,7 @@ import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
@@ -85,7 +86,9 @@ public final class FileOwners {
     }
     try (Stream<Path> paths = Files.walk(tree)) {
       for (Path path : paths.toList()) {
-        Files.setOwner(path, owner);
+        // The member's user may write here, and could plant a link to any file.
+        Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            .setOwner(owner);
       }
     }
     // etcd must be able to write to its directory, which may be a fresh volume or another machine's

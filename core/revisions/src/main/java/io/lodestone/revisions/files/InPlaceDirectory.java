@@ -118,7 +118,8 @@ public final class InPlaceDirectory {
     try (Stream<Path> paths = Files.walk(tree)) {
       for (Path path : paths.toList()) {
         PosixFileAttributeView given =
-            Files.getFileAttributeView(path, PosixFileAttributeView.class);
+            Files.getFileAttributeView(
+                path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
         given.setOwner(wanted.owner());
         given.setGroup(wanted.group());
       }
