@@ -40,6 +40,8 @@ final class SudoPackageTest {
         """
         useradd --create-home --skel /home/admin guest
         useradd limited
+        useradd careful
+        echo 'careful ALL=(ALL) ALL, NOPASSWD:SETENV: /usr/bin/lodestone' >>/etc/sudoers
         echo 'Defaults env_delete += LODESTONE_JAVA_OPTS' >>/etc/sudoers
         echo 'limited ALL=(root) NOPASSWD:SETENV: /usr/bin/lodestone' >>/etc/sudoers""");
   }
@@ -62,6 +64,13 @@ final class SudoPackageTest {
   @Test
   void takesNoVariablesFromUserWithRestrictedSudo() throws Exception {
     assertThat(machine.run(WITH_VARIABLE + "runuser -u limited -- sudo -E lodestone --version"))
+        .startsWith("lodestone ")
+        .doesNotContain(ITS_EFFECT);
+  }
+
+  @Test
+  void takesNoVariablesFromUserWhoseRootShellNeedsPassword() throws Exception {
+    assertThat(machine.run(WITH_VARIABLE + "runuser -u careful -- sudo -E lodestone --version"))
         .startsWith("lodestone ")
         .doesNotContain(ITS_EFFECT);
   }
