@@ -164,4 +164,14 @@ final class ActiveLeaseTest {
     assertThat(lease.isKnown()).isFalse();
     assertThat(lease.needsPoll(LATER)).isTrue();
   }
+
+  @Test
+  void inheritsOnlyHoldThatIsSeenAndStillWanted() {
+    poll(RUNNING);
+    assertThat(lease.hasInheritedHold()).isFalse();
+    poll(HELD);
+    assertThat(lease.hasInheritedHold()).isTrue();
+    lease.setGoal(false, false);
+    assertThat(lease.hasInheritedHold()).isFalse();
+  }
 }

@@ -8,6 +8,7 @@ final class ChannelLoad {
   private final List<SimulatedLeaseChannel> channels = new ArrayList<>();
   private int mostInFlight;
   private long total;
+  private int checkpoints;
 
   void add(SimulatedLeaseChannel channel) {
     channels.removeIf(earlier -> !earlier.isOpen());
@@ -29,5 +30,13 @@ final class ChannelLoad {
 
   long total() {
     return total;
+  }
+
+  void recordCheckpoint() {
+    checkpoints++;
+  }
+
+  int checkpoints() {
+    return checkpoints;
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.cluster.LeaseTtl;
+import io.lodestone.migrate.follow.FastSource;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -456,5 +458,26 @@ final class ControlGuardsTest {
     move.cutOver();
     loseDirectory();
     ScriptedMigration.writeThroughFence(move.source);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fallsBackToLateSeedOnlyIfJournalHasThatDecision(boolean diskFails) {
+    move.create();
+    AtomicInteger seeds = new AtomicInteger();
+    move.world.beforeSeed =
+        () -> {
+          if (seeds.incrementAndGet() == 1) {
+            move.world.disk.failWrites(diskFails);
+            throw FastSource.failure();
+          }
+        };
+
+    move.start(Command.CUTOVER);
+    move.pass(10);
+
+    assertThat(seeds).hasValue(diskFails ? 1 : 2);
+    assertThat(move.count(Event.SEEDING_LATE)).isEqualTo(diskFails ? 0 : 1);
+    assertThat(move.stage()).isEqualTo(diskFails ? Stage.PREPARING : Stage.SWITCHED);
   }
 }

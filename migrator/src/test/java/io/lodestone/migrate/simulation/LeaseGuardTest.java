@@ -142,6 +142,35 @@ final class LeaseGuardTest {
     assertThat(destination.isHeld(LEASE)).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void proposesOneCheckpointForEachHold(boolean inherited) {
+    switchWith(1);
+    if (inherited) {
+      destination.holdBeforeVersionIsSet(LEASE);
+    }
+    pass(4);
+    assertThat(destination.load().checkpoints()).isEqualTo(inherited ? 0 : 1);
+
+    pass(TTL);
+    assertThat(destination.load().checkpoints()).isOne();
+  }
+
+  @Test
+  void repeatsHoldsOnlyOnceSlowClusterHasShownAll() {
+    destination = cluster("destination", true, true);
+    destination.latency(Duration.ofSeconds(1));
+    switchWith(30);
+    guard.protect(LeaseGuard.Protection.ALL);
+    destination.leases().forEach(destination::holdBeforeVersionIsSet);
+    pass(40);
+
+    process.kill();
+    destination.start();
+
+    assertThat(destination.leases()).hasSize(30).allMatch(destination::isHeld);
+  }
+
   @Test
   void renewsAndWarnsIfLeaseCannotBeHeld() {
     destination = cluster("destination", true, true);

@@ -44,6 +44,7 @@ final class Operator {
     final MigrationControl control;
     final long begunAt;
     boolean stopped;
+    boolean endedInterrupted;
     Optional<Exception> failure = Optional.empty();
 
     Invocation(Command command, SimulatedProcess process, MigrationControl control) {
@@ -104,6 +105,7 @@ final class Operator {
             execute(command, invocation.control);
           } catch (IOException | RuntimeException e) {
             invocation.failure = Optional.of(e);
+            invocation.endedInterrupted = Thread.currentThread().isInterrupted();
           }
           simulation.trace(
               name + " ends: " + invocation.failure.map(Exception::getMessage).orElse("done"));

@@ -361,6 +361,32 @@ final class RollbackGuardsTest {
     assertThat(move.destination.takesWrites()).isTrue();
   }
 
+  @Test
+  void reopensDestinationIfSourceStopsWithoutHavingOpened() {
+    move.cutOver();
+    move.destination.beforeNextFence(
+        () -> {
+          move.destination.put("late", "");
+          move.source.stop();
+        });
+
+    assertThat(move.runFailing(Command.ROLLBACK)).hasMessageNotContaining("may still be fenced");
+    assertDestinationIsLive();
+  }
+
+  @Test
+  void undoesKilledRollbackWithoutSourceIfDestinationIsOpen() {
+    killRollbackWithOpenSource();
+    move.source.fence();
+    move.destination.unfence();
+    move.source.stop();
+
+    move.start(Command.RUN);
+    move.pass(15);
+
+    assertDestinationIsLive();
+  }
+
   private void killRollbackWithOpenSource() {
     cutOverAndWrite(Option.KEEP_ROLLBACK, Option.SOURCE_PEER_PORT_CLOSED);
     move.start(Command.ROLLBACK);

@@ -33,7 +33,7 @@ final class SimulatedBackend implements Backend, Fence {
 
   @Override
   public Fence fence() {
-    return this;
+    return world.otherFence.orElse(this);
   }
 
   @Override

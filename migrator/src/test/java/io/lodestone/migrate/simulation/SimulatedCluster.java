@@ -88,7 +88,7 @@ final class SimulatedCluster implements Cluster {
   @Override
   public boolean isKine() {
     id();
-    return false;
+    return etcd.isKine();
   }
 
   @Override
@@ -184,6 +184,7 @@ final class SimulatedCluster implements Cluster {
 
   @Override
   public boolean renew(Set<LeaseId> leases) {
+    requireSupported("LeaseKeepAlive");
     return !askEach(
             "LeaseKeepAlive", Repeat.IF_UNANSWERED, leases, lease -> answerOf(etcd.renew(lease)))
         .containsValue(Outcome.LEASE_NOT_FOUND);
@@ -247,6 +248,7 @@ final class SimulatedCluster implements Cluster {
   }
 
   private <T> T send(String method, Repeat repeat, Supplier<Optional<T>> request) {
+    requireSupported(method);
     long deadline = process.nanoTime() + 2 * CALL_TIMEOUT.toNanos();
     for (int attempt = 0; ; attempt++) {
       Exchange<T> exchange = exchange(request);
@@ -263,6 +265,12 @@ final class SimulatedCluster implements Cluster {
             : SimulatedFailures.timedOut(what);
       }
       sleep(PAUSES.get(attempt));
+    }
+  }
+
+  private void requireSupported(String method) {
+    if (etcd.isKine() && (method.equals("Alarm") || method.equals("LeaseKeepAlive"))) {
+      throw new LodestoneException("kine does not support " + method, "do not call it");
     }
   }
 

@@ -34,6 +34,7 @@ final class SimulatedEtcd {
   private boolean renewalStreams;
   private boolean memberDown;
   private boolean fenced;
+  private boolean kine;
   private boolean placeholders;
   private long term = 2;
 
@@ -210,6 +211,15 @@ final class SimulatedEtcd {
   /** Like {@link #addLease}, with a checkpoint of ten years in the seed's log. */
   void grantHeld(LeaseId lease, long ttlSeconds) {
     leases.addHeld(lease, ttlSeconds);
+  }
+
+  /** Makes it refuse what kine lacks: alarms, and the renewal of leases. */
+  void actAsKine() {
+    kine = true;
+  }
+
+  boolean isKine() {
+    return kine;
   }
 
   /** Holds a lease as a new cluster of etcd 3.6 does before it has a version: only in memory. */

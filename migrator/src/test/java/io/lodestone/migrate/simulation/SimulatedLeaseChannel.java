@@ -123,6 +123,7 @@ final class SimulatedLeaseChannel implements LeaseChannel {
   public void checkpoint(
       List<LeaseId> leases, long remainingSeconds, Consumer<Optional<String>> answer) {
     List<LeaseId> copy = List.copyOf(leases);
+    etcd.load().recordCheckpoint();
     checkpoints.add(
         counted(answer),
         NO_ANSWER,

@@ -48,6 +48,7 @@ final class SimulatedTransfer implements TransferMethod, FencedSteps {
 
   @Override
   public void seed() throws IOException {
+    world.beforeSeed.run();
     handedOver = !backend.destination().hasPlaceholders();
     if (handedOver && run.tracker().journal().last(Event.SEEDED).isEmpty()) {
       throw new LodestoneException("the destination is already running", "ask for the status");

@@ -7,9 +7,11 @@ import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.ProxyFleet;
 import io.lodestone.migrate.clients.ClientSwitches;
 import io.lodestone.migrate.clients.HookRunner;
 import io.lodestone.migrate.control.MigrationControl;
+import io.lodestone.migrate.fence.Fence;
 import io.lodestone.testkit.simulation.SimulatedDisk;
 import io.lodestone.testkit.simulation.SimulatedProcess;
 import io.lodestone.testkit.simulation.Simulation;
@@ -47,8 +49,14 @@ final class World {
   /** Whether the next command is started with a way to retire the source. */
   boolean retiresSource;
 
-  /** What the next command is told of the fence. The simulated one is always an alarm. */
+  /** What the next command is told of the fence. Without {@link #otherFence}, it is an alarm. */
   FenceKind fence = FenceKind.ALARM;
+
+  Optional<Fence> otherFence = Optional.empty();
+  Optional<ProxyFleet> proxies = Optional.empty();
+
+  /** Runs on the migration's thread whenever a method begins to seed. */
+  Runnable beforeSeed = () -> {};
 
   /** The last process that has taken the migration's steps itself. */
   Optional<SimulatedProcess> runner = Optional.empty();
@@ -111,6 +119,7 @@ final class World {
     if (retiresSource) {
       builder.retirement(() -> runHook(process, "retire", this::retireSource));
     }
+    proxies.ifPresent(builder::proxies);
     MigrationOptions options = builder.options();
     HookRunner noShell = new HookRunner(options.directory(), Map.of(), options.timeout());
     return new MigrationControl(
