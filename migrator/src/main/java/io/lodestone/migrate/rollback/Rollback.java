@@ -110,7 +110,7 @@ public final class Rollback {
         leases.tryHold(calls.insist(source::leases), TIMEOUT);
       }
       destination.prepareFence();
-      if (request == MigrationRequest.MERGE) {
+      if (request == MigrationRequest.MERGE && !source.isKine()) {
         replayOrMerge();
       } else if (recording.isPresent()) {
         replay(recording.get().take());
@@ -257,7 +257,7 @@ public final class Rollback {
   /** A lease that runs out during a merge takes its keys along, so the merge is then repeated. */
   private MergeReport mergeUntilLeasesLast() throws IOException, InterruptedException {
     MergeReport report = merge();
-    for (int merges = 1; !source.isKine() && !leases.confirmAlive(live); merges++) {
+    for (int merges = 1; !leases.confirmAlive(live); merges++) {
       if (merges == MERGES) {
         throw new LodestoneException(
                 "leases keep running out at the source during the merge",
@@ -314,11 +314,15 @@ public final class Rollback {
   private void requireUnchanged(long reached) throws IOException, InterruptedException {
     long last = run.cutoverRevision();
     if (reached != last) {
-      throw needsMerge(
+      String reason =
           "the destination has written "
               + Quantities.count(reached - last, "revision")
               + " since the cutover that the source does not have: "
-              + data.describeWrites(last, reached));
+              + data.describeWrites(last, reached);
+      throw source.isKine()
+          ? new LodestoneException(
+              reason, "stay on the destination, since its writes cannot be copied to kine")
+          : needsMerge(reason);
     }
   }
 

@@ -99,7 +99,10 @@ final class FenceGuardsTest {
     cutOver();
     move.destination.put("new", "");
 
-    assertThat(move.runFailing(Command.ROLLBACK)).hasMessageContaining("has written");
+    Invocation rollback = move.start(Command.ROLLBACK);
+
+    assertThat(move.awaitFailure(rollback)).hasMessageContaining("has written");
+    assertThat(rollback.advice()).contains(Command.MERGE);
     assertThat(changes).containsExactly("raise");
     assertThat(move.source.isFenced()).as("the alarm").isFalse();
   }
@@ -151,5 +154,21 @@ final class FenceGuardsTest {
     assertThat(move.stage()).isEqualTo(Stage.ROLLED_BACK);
     assertThat(move.position().leasesHeld()).isFalse();
     assertThat(move.world.facts.indexRaises).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ROLLBACK", "MERGE"})
+  void keepsKineClosedOnceDestinationHasWritten(Command command) {
+    create();
+    move.source.actAsKine();
+    move.run(Command.CUTOVER);
+    move.destination.put("new", "");
+    move.forbid("writers are stopped", move.destination::isFenced);
+
+    Invocation back = move.start(command);
+
+    assertThat(move.awaitFailure(back)).hasMessageContaining("has written");
+    assertThat(back.advice()).isEmpty();
+    assertThat(changes).containsExactly("raise");
   }
 }

@@ -184,7 +184,6 @@ final class SimulatedCluster implements Cluster {
 
   @Override
   public boolean renew(Set<LeaseId> leases) {
-    requireSupported("LeaseKeepAlive");
     return !askEach(
             "LeaseKeepAlive", Repeat.IF_UNANSWERED, leases, lease -> answerOf(etcd.renew(lease)))
         .containsValue(Outcome.LEASE_NOT_FOUND);
@@ -269,7 +268,7 @@ final class SimulatedCluster implements Cluster {
   }
 
   private void requireSupported(String method) {
-    if (etcd.isKine() && (method.equals("Alarm") || method.equals("LeaseKeepAlive"))) {
+    if (etcd.isKine() && (method.equals("Alarm") || method.startsWith("Lease"))) {
       throw new LodestoneException("kine does not support " + method, "do not call it");
     }
   }

@@ -213,7 +213,7 @@ final class SimulatedEtcd {
     leases.addHeld(lease, ttlSeconds);
   }
 
-  /** Makes it refuse what kine lacks: alarms, and the renewal of leases. */
+  /** Makes it refuse what kine lacks: alarms, and real leases. */
   void actAsKine() {
     kine = true;
   }
