@@ -6,16 +6,22 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.journal.JournalLocation;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.testkit.simulation.SimulatedProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An outage journal with revision 3, beside a backup that ends at revision 2. */
 @NullMarked
@@ -78,6 +84,58 @@ final class OutageJournalGuardsTest extends RepairFixture implements RecoveryLis
     assertThat(backedUpRevision()).isEqualTo(3);
     assertThat(find(lineage)).isEmpty();
     assertThat(told).isEmpty();
+  }
+
+  @Test
+  void releasesLineageAndDoesNotClaimItAgain() throws Exception {
+    OutageJournals.Found found = find(lineage).get(0);
+    assertThat(store(found)).isEmpty();
+    assertThat(
+            new EntryLog(world.bucket, ContentCipher.NONE, lineage.toString())
+                .writer()
+                .orElseThrow()
+                .released())
+        .isTrue();
+
+    bucketIsReadOnly = true;
+    assertThat(store(found)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,3", "true,3", "true,4"})
+  void appendsNothingToOtherHistory(boolean duringClaim, long otherRevision) throws Exception {
+    DurableFiles.deleteTree(machine.disk.path(FOLDER));
+    new SimulatedOutage(machine, lineage, cluster.committed.with(70))
+        .writeJournal(repository, events.agent);
+    OutageJournals.Found found = find(lineage).get(0);
+    simulation.runFor(Duration.ofMinutes(1));
+    cluster.committed = cluster.committed.upTo(2).with(80).with(81).upTo(otherRevision);
+    FutureTask<Boolean> otherAgent =
+        new FutureTask<>(
+            () -> {
+              events.agent.backUp(
+                  repository, cluster, SimulatedAgent.settingsOf(List.of(machine)), false);
+              return true;
+            });
+    if (duringClaim) {
+      source.close();
+      source =
+          (RepositoryRecoverySource)
+              world.backup(otherAgent, Optional.empty(), Optional.empty(), Duration.ZERO);
+    } else {
+      otherAgent.run();
+      bucketIsReadOnly = true;
+    }
+
+    process.start(() -> store(found).ifPresent(told::add));
+    simulation.runFor(Duration.ofMinutes(1));
+
+    assertThat(process.failure()).isEmpty();
+    assertThat(otherAgent).succeedsWithin(Duration.ZERO);
+    assertThat(backedUpRevision()).isEqualTo(otherRevision);
+    assertThat(told)
+        .hasSize(otherRevision < found.revision() ? 1 : 0)
+        .allMatch(text -> text.contains("do not continue it"));
   }
 
   @Test
