@@ -22,13 +22,13 @@ import org.jspecify.annotations.NullMarked;
  * Reads one member's keys at one revision, in pages that are too small to halt it. Each page is a
  * linearizable read, so a member that lags or has restarted catches up before it answers.
  *
- * <p>A bulk thread reads one page ahead, so that scans of several members overlap. Otherwise
+ * <p>A bulk thread reads one page ahead, so that reading overlaps with the caller's work. Otherwise
  * confined to one thread.
  */
 @NullMarked
 public final class KeyScan implements AutoCloseable {
   /** Outlasts an election or a quick restart. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private final ExecutorService reader =
       Executors.newSingleThreadExecutor(BulkWork.threads("key-scan"));
@@ -59,15 +59,20 @@ public final class KeyScan implements AutoCloseable {
   /** The next key; empty after the last. Fails with COMPACTED once the revision is compacted. */
   public Optional<KeyValue> next() throws InterruptedException {
     while (!page.hasNext() && nextPage.isPresent()) {
-      try {
-        page = nextPage.get().get().iterator();
-      } catch (ExecutionException e) {
-        Optional.ofNullable(e.getCause()).ifPresent(Throwables::throwIfUnchecked);
-        throw new IllegalStateException("the scan was closed", e);
-      }
+      page = await(nextPage.get()).iterator();
       readAhead();
     }
     return page.hasNext() ? Optional.of(page.next()) : Optional.empty();
+  }
+
+  /** Returns the result of a read on another thread, or throws its failure. */
+  static <T> T await(Future<T> read) throws InterruptedException {
+    try {
+      return read.get();
+    } catch (ExecutionException e) {
+      Optional.ofNullable(e.getCause()).ifPresent(Throwables::throwIfUnchecked);
+      throw new IllegalStateException("the scan was closed", e);
+    }
   }
 
   private void readAhead() {

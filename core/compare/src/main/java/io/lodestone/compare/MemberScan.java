@@ -1,33 +1,38 @@
 package io.lodestone.compare;
 
-import com.google.protobuf.ByteString;
+import com.google.common.util.concurrent.Futures;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.StoreException;
-import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.revisions.files.BulkWork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Compares the current keys of a cluster's members by reading them side by side. Unlike {@link
  * MemberComparison}, it halts no member, but it needs a quorum and does not see older versions of
- * keys. Holds two pages of each member in memory. Confined to one thread.
+ * keys. Holds a few MiB in memory. Confined to one thread.
  *
- * <p>Each key is compared at one revision on all members. If that revision is compacted, the scan
- * continues from the same key at a newer one. Where members answer differently, they are split into
- * groups with equal answers, and each group continues alone.
+ * <p>One member is the reference: it is read in pages, and the others are compared with each {@link
+ * KeyBatch} of its keys, at one revision. If that revision is compacted, the scan continues from
+ * the same batch at a newer one. Members that differ from the reference continue as a group of
+ * their own, so the reference counts no more than any other member.
+ *
+ * <p>A snapshot cannot replace the scan of its member. etcd finds keys through an index in memory,
+ * which can be wrong while the file is right.
  */
 @NullMarked
 public final class MemberScan {
-  private static final int MOST_ATTEMPTS_PER_KEY = 10;
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+  private static final int MOST_ATTEMPTS_PER_BATCH = 10;
 
   private final List<EtcdConnection> members;
   private final ScanPace pace;
@@ -46,9 +51,6 @@ public final class MemberScan {
       agreeing = List.copyOf(agreeing);
     }
   }
-
-  /** A member's next key, which is empty after the last or if it lacks the revision. */
-  private record Answer(boolean hasRevision, Optional<KeyValue> key) {}
 
   private MemberScan(List<EtcdConnection> members, KeyRange remaining, ScanPace pace) {
     this.members = members;
@@ -94,48 +96,47 @@ public final class MemberScan {
       }
       KeyRange before = remaining;
       try {
-        return splitAt(median(revisions));
+        long revision = median(revisions);
+        return splitAt(revision, members.get(revisions.indexOf(revision)));
       } catch (StoreException e) {
         attempts = remaining.equals(before) ? attempts + 1 : 0;
-        if (e.code() != ErrorCode.COMPACTED || attempts == MOST_ATTEMPTS_PER_KEY) {
+        if (e.code() != ErrorCode.COMPACTED || attempts == MOST_ATTEMPTS_PER_BATCH) {
           throw e;
         }
       }
     }
   }
 
-  private List<List<EtcdConnection>> splitAt(long revision) throws InterruptedException {
-    List<KeyScan> scans = new ArrayList<>();
-    try {
-      members.forEach(member -> scans.add(KeyScan.start(member, remaining, revision, pace)));
+  private List<List<EtcdConnection>> splitAt(long revision, EtcdConnection reference)
+      throws InterruptedException {
+    ExecutorService readers =
+        Executors.newFixedThreadPool(members.size() - 1, BulkWork.threads("key-scan"));
+    try (KeyScan scan = KeyScan.start(reference, remaining, revision, pace)) {
+      KeyBatch next = KeyBatch.read(scan, remaining);
       while (true) {
-        List<Answer> answers = nextOf(scans);
-        Optional<KeyValue> key = answers.get(0).key();
-        if (!allEqual(answers) || key.isEmpty()) {
-          return groupBy(answers);
+        KeyBatch batch = next;
+        List<Future<Boolean>> checks = new ArrayList<>();
+        for (EtcdConnection member : members) {
+          checks.add(
+              member.equals(reference)
+                  ? Futures.immediateFuture(true)
+                  : readers.submit(() -> batch.matches(member, revision, pace)));
         }
-        remaining = new KeyRange(key.get().getKey().concat(ZERO), remaining.end());
+        if (batch.rest().isPresent()) {
+          next = KeyBatch.read(scan, batch.rest().get());
+        }
+        List<Boolean> matches = new ArrayList<>();
+        for (Future<Boolean> check : checks) {
+          matches.add(KeyScan.await(check));
+        }
+        if (matches.contains(false) || batch.rest().isEmpty()) {
+          return groupBy(matches);
+        }
+        remaining = batch.rest().get();
       }
     } finally {
-      scans.forEach(KeyScan::close);
+      readers.shutdownNow();
     }
-  }
-
-  /** A member that lacks a revision of the others, even in a linearizable read, has lost writes. */
-  private static List<Answer> nextOf(List<KeyScan> scans) throws InterruptedException {
-    List<Answer> answers = new ArrayList<>();
-    int behind = 0;
-    for (KeyScan scan : scans) {
-      try {
-        answers.add(new Answer(true, scan.next()));
-      } catch (StoreException e) {
-        if (e.code() != ErrorCode.FUTURE_REVISION || ++behind == scans.size()) {
-          throw e;
-        }
-        answers.add(new Answer(false, Optional.empty()));
-      }
-    }
-    return answers;
   }
 
   private List<Long> revisions() {

@@ -4,7 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -13,14 +20,18 @@ import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +127,109 @@ final class MemberScanTest {
             });
 
     assertThat(agreeing()).containsExactly(0, 1);
+  }
+
+  @Test
+  void findsEachKindOfDifferenceOnReferenceAndOtherMember() throws Exception {
+    startSeparately();
+    for (EtcdConnection server : direct) {
+      fill(server);
+      server.write(
+          LeaseGrpc.getLeaseGrantMethod(),
+          LeaseGrantRequest.newBuilder().setID(7).setTTL(3600).build());
+    }
+    RequestOp a = putOp("a", "1", 0);
+    RequestOp b = putOp("b", "1", 0);
+    RequestOp none = RequestOp.newBuilder().setRequestTxn(TxnRequest.getDefaultInstance()).build();
+
+    assertFound("value", List.of(a), List.of(putOp("a", "2", 0)));
+    assertFound("key", List.of(a), List.of(b));
+    assertFound("lease", List.of(a), List.of(putOp("a", "1", 7)));
+    assertFound("version", List.of(a, a, a), List.of(a, none, a));
+    assertFound("create revision", List.of(a, none, a), List.of(none, a, a));
+    assertFound("mod revision", List.of(a, a, none), List.of(a, none, a));
+    assertFound("size", List.of(a), List.of(putOp("a", "x".repeat(1_200_000), 0)));
+    // Before the first batch, between two batches, and after the last.
+    for (String key : List.of("\0", "key-1999\0", "z")) {
+      List<RequestOp> put = List.of(putOp(key, "1", 0));
+      assertFound("extra " + key, List.of(none), put);
+      assertFound("missing " + key, put, List.of(none));
+    }
+    assertThat(agreeing()).containsExactly(0, 1, 2);
+  }
+
+  /** Neither a snapshot, HashKV nor a count of the keys could replace this member's scan. */
+  @Test
+  void findsStaleIndexOfMemberWhoseFileIsRight() throws Exception {
+    EtcdCluster faulty = start("a", 1);
+    start("b", 1);
+    start("c", 1);
+    for (EtcdConnection server : direct) {
+      put(server, "padding", "x".repeat(4096)); // Keeps the rows off the page that etcd rewrites.
+      put(server, "price", "older");
+      put(server, "price", "newer");
+      put(server, "prize", "other");
+    }
+    direct.get(0).defragment(direct.get(0).endpoints().get(0));
+    faulty.member(0).close();
+    Path database = faulty.member(0).dataDir().resolve("member/snap/db");
+    String bytes = Files.readString(database, StandardCharsets.ISO_8859_1);
+    int key = bytes.lastIndexOf("price", bytes.indexOf("newer"));
+    try (FileChannel file = FileChannel.open(database, StandardOpenOption.WRITE)) {
+      file.write(StandardCharsets.UTF_8.encode("prize"), key);
+      faulty.member(0).start(); // Builds the index from the wrong row.
+      faulty.awaitReady();
+      file.write(StandardCharsets.UTF_8.encode("price"), key);
+    }
+
+    assertThat(agreeing()).containsExactly(1, 2);
+
+    RangeRequest all =
+        RangeRequest.newBuilder()
+            .setKey(KeyRange.all().start())
+            .setRangeEnd(KeyRange.all().end())
+            .build();
+    assertThat(direct).extracting(server -> server.range(all).getCount()).containsOnly(3L);
+    assertThat(
+            direct.stream().map(one -> one.hashKv(one.endpoints().get(0), 0).getHash()).distinct())
+        .hasSize(1);
+  }
+
+  /** Gives the first server the wrong writes, then the last. Revisions stay equal on all. */
+  private void assertFound(String kind, List<RequestOp> right, List<RequestOp> wrong)
+      throws InterruptedException {
+    for (int odd : List.of(0, 2)) {
+      for (int i = 0; i < direct.size(); i++) {
+        for (RequestOp operation : i == odd ? wrong : right) {
+          writeRevision(direct.get(i), List.of(operation));
+        }
+      }
+      assertThat(agreeing()).as(kind).hasSize(2).doesNotContain(odd);
+      List<RequestOp> deletes =
+          Stream.concat(right.stream(), wrong.stream())
+              .filter(RequestOp::hasRequestPut)
+              .map(put -> DeleteRangeRequest.newBuilder().setKey(put.getRequestPut().getKey()))
+              .map(delete -> RequestOp.newBuilder().setRequestDeleteRange(delete).build())
+              .distinct()
+              .toList();
+      direct.forEach(server -> writeRevision(server, deletes));
+    }
+  }
+
+  private static void writeRevision(EtcdConnection server, List<RequestOp> operations) {
+    server.write(
+        KVGrpc.getTxnMethod(),
+        TxnRequest.newBuilder().addAllSuccess(operations).addSuccess(putOp("tick", "", 0)).build());
+  }
+
+  private static RequestOp putOp(String key, String value, long lease) {
+    return RequestOp.newBuilder()
+        .setRequestPut(
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value))
+                .setLease(lease))
+        .build();
   }
 
   private List<Integer> agreeing() throws InterruptedException {
