@@ -80,19 +80,13 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
 
   /** Whether the cluster has not made the last change that the backup has. */
   private boolean hasDiverged(Lineage lineage, long revision) {
-    return hasDiverged(lineage, revision, Optional.empty());
-  }
-
-  /** The same for a change that may not be in the repository yet. */
-  boolean hasDiverged(Lineage lineage, long revision, Optional<RevisionRecord> change) {
     if (head() < revision) {
       return true;
     }
     if (prefix.isPresent() || revision == 0) {
       return false;
     }
-    return change
-        .or(() -> lastChange(repository, lineage, revision))
+    return lastChange(repository, lineage, revision)
         .filter(new DivergenceProbe(connection)::contradicts)
         .isPresent();
   }

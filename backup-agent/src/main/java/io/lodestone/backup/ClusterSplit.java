@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,20 +53,30 @@ record ClusterSplit(Voter alone, MemberSurvey peers) {
   }
 
   /**
-   * Whether the peers have a quorum and the backup's last change, and the single member lacks that
-   * change. Fails if enough peers for a quorum answer, but serve no read now.
+   * Whether the peers have a quorum and the backup's last change. Fails if enough peers for a
+   * quorum answer, but serve no read now.
    */
-  boolean continuesOnPeers(EtcdConnection cluster, Predicate<EtcdConnection> lacksLastChange) {
-    Predicate<Voter> lacks =
-        voter -> {
-          try (EtcdConnection member = cluster.pinned(voter.endpoint(), voter.id())) {
-            return lacksLastChange.test(member);
-          }
-        };
+  boolean continuesOnPeers(EtcdConnection cluster, LogEnd end) throws InterruptedException {
     boolean electing =
         peers.withLeader().isEmpty() && 2 * peers.reachable().size() > peers.ids().size();
-    List<Voter> asked = electing ? peers.reachable() : peers.withLeader();
-    return !asked.stream().allMatch(lacks) && lacks.test(alone);
+    for (Voter peer : electing ? peers.reachable() : peers.withLeader()) {
+      if (continuesOn(peer, cluster, end)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether the single member lacks the backup's last change, which its peers have. */
+  boolean hasEmptiedMember(EtcdConnection cluster, LogEnd end) throws InterruptedException {
+    return continuesOnPeers(cluster, end) && !continuesOn(alone, cluster, end);
+  }
+
+  private static boolean continuesOn(Voter voter, EtcdConnection cluster, LogEnd end)
+      throws InterruptedException {
+    try (EtcdConnection member = cluster.pinned(voter.endpoint(), voter.id())) {
+      return end.isContinuedBy(member);
+    }
   }
 
   boolean hasPeers() {

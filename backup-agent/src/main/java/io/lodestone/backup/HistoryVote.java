@@ -7,7 +7,6 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.divergence.MemberFindings;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +32,9 @@ record HistoryVote(
   }
 
   /** Asks the voters that are not excluded, each through a connection to it alone. */
-  static HistoryVote take(
-      EtcdConnection cluster, MemberFindings known, Predicate<EtcdConnection> lacksLastChange) {
-    MemberSurvey survey = MemberSurvey.of(cluster);
+  static HistoryVote take(EtcdConnection cluster, MemberFindings known, LogEnd end)
+      throws InterruptedException {
+    MemberSurvey survey = MemberSurvey.includingSharedAddresses(cluster);
     Set<Long> continuing = new HashSet<>();
     Set<Long> contradicting = new HashSet<>();
     Set<Long> unsure = new HashSet<>();
@@ -44,7 +43,7 @@ record HistoryVote(
         continue;
       }
       try (EtcdConnection member = cluster.pinned(voter.endpoint(), voter.id())) {
-        (lacksLastChange.test(member) ? contradicting : continuing).add(voter.id());
+        (end.isContinuedBy(member) ? continuing : contradicting).add(voter.id());
       } catch (LodestoneException e) {
         LOG.atWarn()
             .addKeyValue("member", voter.endpoint())
@@ -66,6 +65,18 @@ record HistoryVote(
     return 2 * contradicting.size() > voters.size()
         || (evidence == Evidence.WATCH && continuing.equals(voters))
         || (continuing.isEmpty() && unsure.isEmpty());
+  }
+
+  /**
+   * Whether all that answer lack the change, but are no majority, even with the excluded voters.
+   * Their reads needed a quorum, so other voters are running out of reach.
+   */
+  boolean isInconclusive(MemberFindings known) {
+    long excluded = voters.stream().filter(known::excludes).count();
+    return continuing.isEmpty()
+        && unsure.isEmpty()
+        && !contradicting.isEmpty()
+        && 2 * (contradicting.size() + excluded) <= voters.size();
   }
 
   /** The voters that the next stream must avoid in order to continue the timeline. */

@@ -31,7 +31,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -41,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a backup away from members whose data differ from the majority's. It compares the members
  * on a thread of its own, records the result in the repository, and asks for a new base if the
  * backup may have read such a member. Thread-safe; {@link #connectForStream}, {@link
- * #confirmNewTimeline} and {@link #baseTaken} belong to the agent's thread.
+ * #confirmNewTimeline}, {@link #repeatInconclusiveVote} and {@link #baseTaken} belong to the
+ * agent's thread.
  */
 @NullMarked
 final class MemberGuard implements AutoCloseable {
@@ -86,6 +86,9 @@ final class MemberGuard implements AutoCloseable {
 
   /** The members that the next stream avoids, since they may have lost writes. */
   private Set<Long> suspects = Set.of();
+
+  /** Present while too few members answer to confirm or refuse a new timeline. */
+  private Optional<LogEnd> undecided = Optional.empty();
 
   /**
    * @param policy empty if the source has no members to compare
@@ -302,25 +305,33 @@ final class MemberGuard implements AutoCloseable {
    * Asks the other members before a stream that has found another history ends the timeline. Waits
    * for a comparison if some still have the old one. After false, a new stream has to begin.
    */
-  boolean confirmNewTimeline(
-      HistoryVote.Evidence evidence,
-      Predicate<EtcdConnection> lacksLastChange,
-      BooleanSupplier isStopped)
+  boolean confirmNewTimeline(LogEnd end, BooleanSupplier isStopped)
       throws IOException, InterruptedException {
     HistoryVote vote;
     Optional<ClusterSplit> split = findSplit();
     try {
-      if (split.isPresent() && split.get().continuesOnPeers(cluster, lacksLastChange)) {
+      if (split.isPresent() && split.get().hasEmptiedMember(cluster, end)) {
         exclude(split.get().alone());
         return false;
       }
-      vote = HistoryVote.take(cluster, findings, lacksLastChange);
+      vote = HistoryVote.take(cluster, findings, end);
+      if (vote.voters().size() == 1) {
+        // A founder may have been restarting, or have got its keys back before its member list.
+        split = split.isPresent() ? split : findSplit();
+        if (split.isPresent() && split.get().continuesOnPeers(cluster, end)) {
+          return false;
+        }
+      }
     } catch (LodestoneException e) {
       LOG.atWarn()
           .addKeyValue("reason", FailureText.reason(e))
           .log("cannot ask the other members whether the cluster was restored");
       // A user who may not list the members would wait for ever.
       return !UnavailableException.isAbsence(e);
+    }
+    if (vote.isInconclusive(findings) && expectsToReachMajority()) {
+      undecided = Optional.of(end);
+      return false;
     }
     if (!vote.continuing().isEmpty()) {
       compareIfQuick();
@@ -329,7 +340,7 @@ final class MemberGuard implements AutoCloseable {
     if (needsNewStream() || isStopped.getAsBoolean()) {
       return false;
     }
-    if (vote.allowsNewTimeline(evidence)) {
+    if (vote.allowsNewTimeline(end.evidence())) {
       return true;
     }
     suspects = vote.suspects();
@@ -338,6 +349,38 @@ final class MemberGuard implements AutoCloseable {
         .addKeyValue("hint", "compare the members with: lodestone inspect consistency")
         .log("members lack changes that the backup has, but are no majority; keeping the lineage");
     return false;
+  }
+
+  /** A backup that has never reached the other members would wait for them for ever. */
+  private boolean expectsToReachMajority() {
+    return findings.agreedRevision() > 0 && policy.flatMap(SourceHashPolicy::interval).isPresent();
+  }
+
+  /**
+   * Repeats the vote of {@link #confirmNewTimeline} if it has reached too few members.
+   *
+   * @return why no stream may begin yet; empty if one may
+   */
+  Optional<LodestoneException> repeatInconclusiveVote() throws InterruptedException {
+    if (undecided.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      HistoryVote vote = HistoryVote.take(cluster, findings, undecided.get());
+      if (vote.isInconclusive(findings)) {
+        return Optional.of(
+            new LodestoneException(
+                "a member lacks changes that the backup has, and too few others answer to tell"
+                    + " whether the whole cluster went back",
+                "let the backup reach the other members, or add them to its endpoints. If the"
+                    + " cluster was restored and they stay out of reach, run the backup once with"
+                    + " hash-interval set to never"));
+      }
+    } catch (UnavailableException e) {
+      return Optional.of(e);
+    }
+    undecided = Optional.empty();
+    return Optional.empty();
   }
 
   private Optional<ClusterSplit> findSplit() throws IOException {
@@ -401,9 +444,10 @@ final class MemberGuard implements AutoCloseable {
       return cluster;
     }
     List<Endpoint> others =
-        peers.orElseGet(() -> MemberSurvey.of(cluster)).reachable().stream()
+        peers.orElseGet(() -> MemberSurvey.includingSharedAddresses(cluster)).reachable().stream()
             .filter(one -> !avoided.contains(one.id()))
             .map(MemberSurvey.Voter::endpoint)
+            .distinct()
             .toList();
     if (others.isEmpty() && known.excluded().isEmpty()) {
       return cluster; // A base of a suspect would be refused again.

@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
@@ -7,6 +8,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MemberLocator;
 import io.lodestone.repository.divergence.DivergedMember;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +59,35 @@ record MemberSurvey(Set<Long> ids, List<Voter> reachable) {
         found.stream()
             .map(one -> new Voter(one.member().getName(), one.endpoint(), one.status()))
             .toList());
+  }
+
+  /**
+   * Like {@link #of}, but if that finds only a minority, reconnects to the endpoints in search of
+   * the others, as behind a Service. Several voters may then have the same endpoint.
+   */
+  static MemberSurvey includingSharedAddresses(EtcdConnection cluster) {
+    MemberSurvey direct = of(cluster);
+    if (direct.reachable.isEmpty() || 2 * direct.reachable.size() > direct.ids.size()) {
+      return direct;
+    }
+    List<Voter> found = new ArrayList<>(direct.reachable);
+    for (Member member : cluster.memberList()) {
+      if (direct.ids.contains(member.getID()) && !direct.reaches(member.getID())) {
+        findBehindEndpoints(cluster, member).ifPresent(found::add);
+      }
+    }
+    return new MemberSurvey(direct.ids, List.copyOf(found));
+  }
+
+  private static Optional<Voter> findBehindEndpoints(EtcdConnection cluster, Member member) {
+    for (Endpoint endpoint : cluster.endpoints()) {
+      try (EtcdConnection pinned = cluster.pinned(endpoint, member.getID())) {
+        return Optional.of(new Voter(member.getName(), endpoint, pinned.status(endpoint)));
+      } catch (LodestoneException e) {
+        LOG.atDebug().setCause(e).log("an endpoint does not lead to a member");
+      }
+    }
+    return Optional.empty();
   }
 
   /** Whether all reachable members are small enough for HashKV. */

@@ -5,6 +5,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.RetrySupervisor.Restarts;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
@@ -246,7 +247,7 @@ final class WriterTerm implements AutoCloseable {
       if (stopCondition != StopCondition.FOLLOW) {
         guard.finishScan(this::mustEnd);
       }
-      while (isBaseDue(session) && !mustEnd()) {
+      while (isBaseDue(session) && awaitConclusiveVote()) {
         Reason wanted = bases.yieldToStream();
         EtcdConnection trusted = guard.connectForStream();
         target = target(trusted);
@@ -303,12 +304,39 @@ final class WriterTerm implements AutoCloseable {
     HistoryVote.Evidence evidence =
         firstBaseDiverges ? HistoryVote.Evidence.READ : HistoryVote.Evidence.WATCH;
     firstBaseDiverges = false;
-    return setup.source().ofMembers().isEmpty()
-        || connection.isKine()
-        || guard.confirmNewTimeline(
-            evidence,
-            member -> reasons(member).hasDiverged(writer.lineage(), revision, lastChange),
-            this::mustEnd);
+    if (setup.source().ofMembers().isEmpty() || connection.isKine()) {
+      return true;
+    }
+    Optional<RevisionRecord> change =
+        prefix.isPresent() || revision == 0
+            ? Optional.empty()
+            : lastChange.or(() -> BaseReasons.lastChange(repository, writer.lineage(), revision));
+    return guard.confirmNewTimeline(new LogEnd(revision, change, prefix, evidence), this::mustEnd);
+  }
+
+  /**
+   * Waits while too few members answer to decide on a new timeline; a one-shot backup fails
+   * instead. Returns false if the term has to end.
+   */
+  private boolean awaitConclusiveVote() throws InterruptedException {
+    Backoff pauses = Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(30));
+    while (!mustEnd()) {
+      Optional<LodestoneException> obstacle = guard.repeatInconclusiveVote();
+      if (obstacle.isEmpty()) {
+        return true;
+      }
+      if (stopCondition != StopCondition.FOLLOW) {
+        throw obstacle.get();
+      }
+      String reason = FailureText.reason(obstacle.get());
+      LOG.atWarn()
+          .addKeyValue("reason", reason)
+          .addKeyValue("hint", obstacle.get().hint())
+          .log("the backup waits for more members");
+      setup.listener().baseFailed(reason);
+      supervisor.pause(pauses.next());
+    }
+    return false;
   }
 
   private Optional<Reason> firstBase(EtcdConnection from) throws IOException, InterruptedException {
@@ -338,6 +366,7 @@ final class WriterTerm implements AutoCloseable {
         guard.isRepairing()
             ? reasons(trusted).ofRepair(revision)
             : reasons(trusted).ofRequested(lineage, revision);
+    firstBaseDiverges = reason == Reason.DIVERGED;
     return replaceBacklog(
         sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason),
         Checkpoint.beforeBase(trusted.endpoints()));

@@ -18,9 +18,12 @@ import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdMember;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
+import io.lodestone.testkit.FlakyTcpProxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +46,8 @@ final class EmptiedFounderTest {
                 .start();
         EtcdMember second = join(etcd, "m2", etcd.members());
         EtcdMember third = join(etcd, "m3", List.of(etcd.member(0), second));
-        EtcdMember emptied = emptyCopyOfFounder(etcd);
+        EtcdMember emptied =
+            emptyCopyOfFounder(etcd, Endpoint.parse(etcd.member(0).endpoint()).port());
         Repository repository = Repository.openOrCreate(ObjectStores.open(address))) {
       EtcdMember founder = etcd.member(0);
       etcd.etcdctl("put", "saved", "1");
@@ -85,13 +89,63 @@ final class EmptiedFounderTest {
     }
   }
 
+  /**
+   * The proxy stands in for the refill: it leads back to the intact founder during the snapshot.
+   */
+  @Test
+  void keepsLineageIfFounderIsRefilledBeforeMembersAreAsked() throws Exception {
+    String address = "file:" + folder.resolve("repository");
+    try (EtcdCluster etcd =
+            EtcdCluster.of(EtcdRelease.of(EtcdRelease.testedMinors().get(0)), folder)
+                .token(TOKEN)
+                .flags("--strict-reconfig-check=false")
+                .start();
+        EtcdMember second = join(etcd, "m2", etcd.members());
+        EtcdMember emptied = emptyCopyOfFounder(etcd, FreePorts.take(1).get(0));
+        FlakyTcpProxy founder = FlakyTcpProxy.to(etcd.member(0).endpoint());
+        Repository repository = Repository.openOrCreate(ObjectStores.open(address))) {
+      emptied.start();
+      awaitServing(emptied);
+      awaitServing(second);
+      etcd.etcdctl("put", "saved", "1");
+      try (RunningJob agent =
+          Backup.of(founder.endpoint(), address).spoolDirectory(folder).start()) {
+        Lineage lineage =
+            await().atMost(PATIENCE).until(repository::lineages, all -> !all.isEmpty()).get(0);
+        await().atMost(PATIENCE).until(() -> repository.tail(lineage).isPresent());
+        AtomicBoolean refilled = new AtomicBoolean();
+        founder.cutAt(
+            piece -> {
+              if (new String(piece, StandardCharsets.ISO_8859_1).contains("members_removed")
+                  && !refilled.getAndSet(true)) {
+                founder.redirect(etcd.member(0).endpoint());
+              }
+              return false;
+            });
+
+        founder.redirect(emptied.endpoint());
+        await().atMost(PATIENCE).untilTrue(refilled);
+        etcd.etcdctl("put", "later", "1");
+
+        await()
+            .atMost(PATIENCE)
+            .until(
+                () ->
+                    repository.lineages().size() > 1
+                        || repository.tail(lineage).orElseThrow().revision() == 3);
+        assertThat(repository.lineages()).containsExactly(lineage);
+        assertThat(agent.isRunning()).isTrue();
+      }
+    }
+  }
+
   /** Listens at another peer port, since a newly elected leader could otherwise refill it. */
-  private EtcdMember emptyCopyOfFounder(EtcdCluster etcd) throws Exception {
+  private EtcdMember emptyCopyOfFounder(EtcdCluster etcd, int clientPort) throws Exception {
     EtcdMember founder = etcd.member(0);
     return new EtcdMember(
         etcd.release(),
         founder.name(),
-        Endpoint.parse(founder.endpoint()).port(),
+        clientPort,
         FreePorts.take(1).get(0),
         folder.resolve("empty"),
         List.of(
