@@ -11,7 +11,7 @@ import java.util.List;
  * What can be restored of one lineage, and what is missing in between. Immutable.
  *
  * @param ranges the unbroken runs of revisions, ascending
- * @param gaps one between each two ranges
+ * @param gaps one between each two ranges, unless a restore has skipped those revisions
  */
 public record Coverage(Lineage lineage, List<Range> ranges, List<Gap> gaps, long storedBytes) {
   /** Why revisions are missing. */
@@ -41,6 +41,10 @@ public record Coverage(Lineage lineage, List<Range> ranges, List<Gap> gaps, long
     for (int i = 1; i < ranges.size(); i++) {
       long first = ranges.get(i - 1).lastRevision() + 1;
       long last = ranges.get(i).firstRevision() - 1;
+      if (stored.skipped().stream()
+          .anyMatch(one -> one.firstRevision() == first && one.lastRevision() == last)) {
+        continue;
+      }
       gaps.add(
           new Gap(
               cause(stored, first, last),

@@ -29,6 +29,7 @@ public record RepositoryDescription(String location, List<LineageDescription> li
    * @param successor the lineage that succeeds this one, if this one has ended
    * @param objects number of its objects
    * @param storedBytes their size
+   * @param skipped the revisions between the ranges that a restore has skipped with its bump
    */
   public record LineageDescription(
       Lineage lineage,
@@ -41,12 +42,42 @@ public record RepositoryDescription(String location, List<LineageDescription> li
       Optional<String> successor,
       long lastSeq,
       long objects,
-      long storedBytes) {
+      long storedBytes,
+      List<Gap> skipped) {
     public LineageDescription {
       ranges = List.copyOf(ranges);
       gaps = List.copyOf(gaps);
       expired = List.copyOf(expired);
       bases = List.copyOf(bases);
+      skipped = List.copyOf(skipped);
+    }
+
+    /** Describes a lineage without skipped revisions. */
+    public LineageDescription(
+        Lineage lineage,
+        Optional<ByteString> prefix,
+        List<Range> ranges,
+        List<Gap> gaps,
+        List<Expired> expired,
+        List<BaseDescription> bases,
+        Optional<WriterStatus> writer,
+        Optional<String> successor,
+        long lastSeq,
+        long objects,
+        long storedBytes) {
+      this(
+          lineage,
+          prefix,
+          ranges,
+          gaps,
+          expired,
+          bases,
+          writer,
+          successor,
+          lastSeq,
+          objects,
+          storedBytes,
+          List.of());
     }
   }
 
@@ -59,7 +90,7 @@ public record RepositoryDescription(String location, List<LineageDescription> li
   /** The revisions [firstRevision, lastRevision] have expired. */
   public record Expired(long firstRevision, long lastRevision, Instant after, Instant before) {}
 
-  /** The revisions [firstRevision, lastRevision] were compacted away before they were captured. */
+  /** The revisions [firstRevision, lastRevision] were never captured. */
   public record Gap(long firstRevision, long lastRevision, Instant after, Instant before) {}
 
   /**

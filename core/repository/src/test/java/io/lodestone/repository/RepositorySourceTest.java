@@ -24,6 +24,7 @@ import io.lodestone.revisions.StreamOrigin;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -107,6 +108,20 @@ final class RepositorySourceTest {
           .isInstanceOfSatisfying(
               Complete.class, mark -> assertThat(mark.revision()).isEqualTo(kept));
     }
+  }
+
+  @Test
+  void separatesRevisionsSkippedByRestoreFromGaps() throws Exception {
+    Histories.write(store, uncompacted(10, 12), 1);
+    for (long start : new long[] {35, 50}) {
+      Histories.source(store)
+          .recordStart(new ClusterStart(describe().get(0).lineage(), 11, start), Assertions::fail);
+    }
+    Histories.write(store, base(40, 35, Reason.COMPACTED), 1);
+    Histories.write(store, base(60, 55, Reason.COMPACTED), 1);
+
+    assertThat(describe().get(0).skipped()).extracting(Gap::lastRevision).containsExactly(34L);
+    assertThat(describe().get(0).gaps()).extracting(Gap::lastRevision).containsExactly(54L);
   }
 
   @Test

@@ -29,8 +29,9 @@ record CoverageDisplay(Coverage coverage, Instant now) {
     return ranges.size() == 1
         ? unbroken
         : unbroken
-            + ", and with "
-            + Quantities.count(coverage.gaps().size(), "gap")
+            + (coverage.gaps().isEmpty()
+                ? ", and before the last restore"
+                : ", and with " + Quantities.count(coverage.gaps().size(), "gap"))
             + " back to "
             + age(ranges.get(0).from());
   }

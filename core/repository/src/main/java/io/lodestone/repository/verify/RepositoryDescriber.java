@@ -19,6 +19,7 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.objects.FolderListing;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
@@ -26,9 +27,12 @@ import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Summarizes the backup of one lineage: what can be restored, what is missing, and who writes.
@@ -45,6 +49,9 @@ public final class RepositoryDescriber {
             ? Optional.empty()
             : log.readableHeader(recoveryPoints.lastSeq()).flatMap(EntryHeader::successor);
     LongSummaryStatistics sizes = sizes(log);
+    List<Gap> missing = gaps(recoveryPoints.recoverable());
+    Set<Long> starts = missing.isEmpty() ? Set.of() : startRevisions(store, lineage);
+    Predicate<Gap> skipped = gap -> starts.contains(gap.lastRevision() + 1);
     return new LineageDescription(
         lineage,
         recoveryPoints
@@ -52,14 +59,30 @@ public final class RepositoryDescriber {
             .flatMap(stretch -> stretch.base().base())
             .flatMap(BaseHeaderFields::prefix),
         restorable(recoveryPoints),
-        gaps(recoveryPoints.recoverable()),
+        missing.stream().filter(skipped.negate()).toList(),
         expired(recoveryPoints.recoverable()),
         recoveryPoints.recoverable().stream().map(stretch -> base(stretch.base())).toList(),
         log.writer(),
         successor,
         recoveryPoints.lastSeq(),
         sizes.getCount(),
-        sizes.getSum());
+        sizes.getSum(),
+        missing.stream().filter(skipped).toList());
+  }
+
+  /**
+   * Returns where bumped restores have started. One that keeps the cluster's id continues its
+   * lineage, whichever timeline it has read.
+   */
+  private static Set<Long> startRevisions(ObjectStore store, Lineage lineage) throws IOException {
+    Set<Long> starts = new HashSet<>();
+    for (int timeline = 1; timeline <= lineage.timeline(); timeline++) {
+      EntryLog log =
+          new EntryLog(
+              store, ContentCipher.NONE, new Lineage(lineage.clusterId(), timeline).toString());
+      new ClusterStarts(log).list().forEach(start -> starts.add(start.startRevision()));
+    }
+    return starts;
   }
 
   /**
