@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.restore.machine.HostMap;
@@ -20,7 +21,11 @@ import java.util.concurrent.atomic.AtomicLong;
 record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryListener listener) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  void run() throws IOException, InterruptedException {
+  /**
+   * Returns false if nothing was lost: the member was just added, with settings that would not let
+   * etcd join.
+   */
+  boolean run() throws IOException, InterruptedException {
     RemainingCluster cluster = findCluster();
     try (Membership members = found.member().membership(cluster.id(), cluster.voters(), TIMEOUT)) {
       if (members.hasCorruptAlarm()) {
@@ -38,8 +43,21 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryList
         throw refusal("the cluster's members have just changed");
       }
       found.requireStopped();
+      boolean isNew = isNewPod(cluster);
       replace(cluster, members);
+      return !isNew;
     }
+  }
+
+  /** A member gets its name and client URLs when it first runs. */
+  private boolean isNewPod(RemainingCluster cluster) {
+    return found.site().isContainer()
+        && found.data().state() == DataCondition.State.MISSING
+        && !found.hadData()
+        && cluster
+            .own()
+            .filter(own -> own.name().isEmpty() && own.clientUrls().isEmpty())
+            .isPresent();
   }
 
   private RemainingCluster findCluster() throws IOException, InterruptedException {

@@ -300,7 +300,11 @@ public final class StartupRepair {
         DurableFiles.syncDirectory(site.place().data());
       }
       case REJOIN, RESTORE -> {
-        replaceData(decision, found, throttle, listener);
+        if (!replaceData(decision, found, throttle, listener)) {
+          site.attemptedSwap().orElseThrow().confirmInstalled();
+          site.recordStart(starting.check(0));
+          return new Result(RepairDecision.FIRST_START, "the new member has joined its cluster");
+        }
         RepairNote note = site.journal().attempt().orElseThrow().note();
         recordStart(starting.check(0), found.backup(), listener);
         return new Result(decision, note.text());
@@ -309,7 +313,8 @@ public final class StartupRepair {
     return new Result(decision, found.data().detail());
   }
 
-  private void replaceData(
+  /** Returns whether there is a repair to report. */
+  private boolean replaceData(
       RepairDecision decision,
       RepairFindings found,
       RepairThrottle throttle,
@@ -318,11 +323,11 @@ public final class StartupRepair {
     starting.requireRoom();
     try {
       if (decision == RepairDecision.REJOIN) {
-        new StartupRejoin(found, throttle, listener).run();
-      } else {
-        throttle.beginCostlyWork();
-        new StartupRestore(found, listener).run();
+        return new StartupRejoin(found, throttle, listener).run();
       }
+      throttle.beginCostlyWork();
+      new StartupRestore(found, listener).run();
+      return true;
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       // Staged data must not keep a disk full.
       tryJournal(() -> endAttempt(found.backup(), listener), listener);

@@ -139,6 +139,25 @@ final class RejoinGuardsTest extends RepairFixture {
     assertThat(boot()).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false,FIRST_START,0", "true,REJOIN,1"})
+  void reportsEmptyPodAsRepairedOnlyIfItHasRun(boolean hasRun, RepairDecision expected, int reports)
+      throws Exception {
+    start(3);
+    machine.isContainer = true;
+    mountDataVolume();
+    wipe();
+    if (!hasRun) {
+      cluster.addUnstartedVoter(ownId(), machine.name);
+    }
+
+    assertThat(boot()).isEqualTo(expected);
+    restart();
+    assertThat(cluster.members).hasSize(3).containsKey(ownId());
+    assertThat(told("repaired")).hasSize(reports);
+    assertThat(site().journal().repairs()).hasSize(reports);
+  }
+
   @Test
   void repeatsRejoinThatWasInterruptedAfterAddingMember() throws Exception {
     start(3);
