@@ -379,6 +379,12 @@ final class RestoredVolumesTest {
     assertThat(replicas("again")).isEqualTo(2);
 
     cluster.kubectl("delete etcdrestore/again");
+    scale("again", 0); // so that the backup has no member to connect to
+    cluster.kubectl("set env statefulset/again ETCD_INITIAL_CLUSTER=again-0=a,again-1=b");
+    declare("EtcdCluster", "locked", "statefulSet: {name: again}");
+    assertThat(awaitReason(BackupResource.class, "locked", "LoginDiffers"))
+        .contains("Secret again");
+
     declare("EtcdRestore", "again", restore + ", resetRootPassword: true}");
     runWorkers("again");
 

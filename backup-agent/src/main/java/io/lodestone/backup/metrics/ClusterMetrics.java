@@ -28,6 +28,7 @@ public final class ClusterMetrics implements AgentListener {
   private final Map<ScheduledTask, TaskFacts> tasks = new ConcurrentHashMap<>();
   private final Map<ScheduledTask, String> failedTasks = new ConcurrentHashMap<>();
   private final LongAdder tasksDone = new LongAdder();
+  private final LongAdder basesStored = new LongAdder();
   private final LongAdder takeovers = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder losses = new LongAdder();
@@ -114,6 +115,7 @@ public final class ClusterMetrics implements AgentListener {
 
   @Override
   public void base(long revision) {
+    basesStored.increment();
     failedTasks.remove(ScheduledTask.BASE);
   }
 
@@ -346,6 +348,11 @@ public final class ClusterMetrics implements AgentListener {
   /** Counts the tasks that have succeeded. */
   public long tasksDone() {
     return tasksDone.sum();
+  }
+
+  /** Counts the bases, also those that no task has asked for. */
+  public long basesStored() {
+    return basesStored.sum();
   }
 
   public long durableRevision() {

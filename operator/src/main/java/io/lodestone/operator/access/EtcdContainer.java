@@ -154,6 +154,12 @@ public final class EtcdContainer {
     return FlagVariables.of(container, environment(anyPod()).variables().keySet());
   }
 
+  /** Returns the settings that another container of these pods has in its variables. */
+  public EtcdSettings settingsOf(Container other) {
+    return EtcdSettings.of(
+        List.of(), new PodEnvironment(set, other, anyPod(), objects).variables());
+  }
+
   /** Returns the user that the pods state, or else that of a known image. */
   public Optional<Long> user() {
     SecurityContext own =

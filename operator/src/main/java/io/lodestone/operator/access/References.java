@@ -32,7 +32,9 @@ import java.util.stream.Stream;
  * ConditionException}. Thread-safe.
  */
 public final class References {
-  private static final String KEYSET = "keyset.json";
+  /** The key of a keyset in its Secret. */
+  public static final String KEYSET = "keyset.json";
+
   private static final String KUBEADM_URLS = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
   private static final Pattern OWN_AUTHORITY = Pattern.compile("(?i)[?&]\\s*cacert\\s*=");
 

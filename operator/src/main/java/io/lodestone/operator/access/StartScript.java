@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
 /** Judges what a StatefulSet's pods run beside etcd: their start script, hook and probes. */
 @NullMarked
 public record StartScript(MemberPods pods) {
-  /** Fails with the Helm value to change if starting so many members together destroys data. */
+  /**
+   * Fails with the Helm value to change if stopping and starting so many members together harms
+   * them.
+   */
   public void requireSafeFullRestart(int members) {
     pods.etcd().requireReadable();
     refuse(
         scripts().flatMap(known -> known.fullRestartRisk(members)),
         ", and with --no-hooks if the cluster is down");
+    requireSafeStop();
   }
 
-  /** Fails with the Helm value to change if restarting the pods one by one can break a member. */
-  public void requireSafeRollingRestart() {
-    refuse(restartRisk(), ", and try again");
-  }
-
-  private Optional<Risk> restartRisk() {
-    return scripts().flatMap(known -> known.restartRisk(stopHook()));
+  /** Fails with the Helm value to change if stopping a pod can break its member. */
+  public void requireSafeStop() {
+    refuse(stopRisk(), "");
   }
 
   /** Fails with a hint if the release expects another number of members. */
@@ -52,7 +52,10 @@ public record StartScript(MemberPods pods) {
 
   /** Returns the known danger in stopping the pods. */
   public Optional<Risk> stopRisk() {
-    return scripts().flatMap(known -> known.stopRisk(stopHook()));
+    return scripts()
+        .flatMap(
+            known ->
+                known.stopRisk(stopHook(), String.valueOf(pods.etcd().container().getImage())));
   }
 
   /** Returns the known danger in fencing the members. */
@@ -88,10 +91,11 @@ public record StartScript(MemberPods pods) {
         .unknownScript()
         .map(script -> unknown("etcd is started by " + script))
         .ifPresent(warnings::add);
-    if (!stopHook().isEmpty() && stopRisk().isEmpty()) {
+    if (!stopHook().isEmpty()
+        && !(scripts().isPresent() && BitnamiScripts.isStopHook(stopHook()))) {
       warnings.add(unknown("etcd's container has a preStop hook"));
     }
-    Stream.of(stopRisk(), restartRisk(), scripts().flatMap(BitnamiScripts::emptyVolumeRisk))
+    Stream.of(stopRisk(), scripts().flatMap(BitnamiScripts::emptyVolumeRisk))
         .flatMap(Optional::stream)
         .map(
             risk ->

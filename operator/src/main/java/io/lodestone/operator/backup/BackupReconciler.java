@@ -8,6 +8,8 @@ import io.lodestone.backup.config.SettingsSections;
 import io.lodestone.backup.daemon.BackupSupervisor;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.ClusterState;
+import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.access.References;
 import io.lodestone.operator.control.BackgroundCalls;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.ResourceReconciler;
@@ -16,7 +18,8 @@ import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.ResourceStatus;
-import io.lodestone.operator.restore.VolumeChecks;
+import io.lodestone.operator.repair.RepairUpdater;
+import io.lodestone.operator.restore.RestoreForecast;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import java.io.IOException;
@@ -51,6 +54,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
   private final BackupRequests requests;
   private final Map<String, RunningBackup> running = new ConcurrentHashMap<>();
   private final BackgroundCalls<StoredHistory> histories = backgroundCalls("RepositoryFailed");
+  private final RestoreForecast forecast = new RestoreForecast(backgroundCalls("RepositoryFailed"));
 
   private record RunningBackup(
       BackupSection section, ClusterSettings settings, ClusterMetrics state) {}
@@ -66,7 +70,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     Assessment accepted = configure(resource);
     resource.setCondition(ACCEPTED, accepted);
     resource.setCondition(JOBS, operator.pods().secrets().checkIn(operator.references(resource)));
-    VolumeChecks.showIn(resource, operator.references(resource));
+    reconcileStatefulSet(resource);
     RunningBackup backup = running.get(resource.key());
     if (backup != null && backup.state().state() == ClusterState.WRITING) {
       return showWriting(resource, backup) && accepted.holds() ? STEADY : SOON;
@@ -80,6 +84,33 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     }
     resource.setReady(backup == null ? accepted : notWriting(backup.state()));
     return SOON;
+  }
+
+  /** Forecasts a restore, and updates the repair container, if the cluster is a StatefulSet. */
+  private void reconcileStatefulSet(BackupResource resource) throws IOException {
+    References references = operator.references(resource);
+    Optional<ClusterResource> cluster =
+        references.find(ClusterResource.class, resource.getSpec().cluster());
+    Optional<MemberPods> pods;
+    try {
+      pods = cluster.flatMap(references::memberPods);
+    } catch (LodestoneException e) {
+      resource.setCondition(RestoreForecast.CONDITION, Assessment.failure("InvalidSpec", e));
+      return;
+    }
+    if (pods.isEmpty()) {
+      resource.removeCondition(RestoreForecast.CONDITION);
+      resource.removeCondition(RepairUpdater.CONDITION);
+      return;
+    }
+    forecast
+        .assess(resource, references, cluster.orElseThrow(), pods.get())
+        .ifPresent(found -> resource.setCondition(RestoreForecast.CONDITION, found));
+    new RepairUpdater(operator.client(), cluster.orElseThrow(), pods.get())
+        .update(resource)
+        .ifPresentOrElse(
+            found -> resource.setCondition(RepairUpdater.CONDITION, found),
+            () -> resource.removeCondition(RepairUpdater.CONDITION));
   }
 
   private Assessment configure(BackupResource resource) throws IOException, InterruptedException {
@@ -163,7 +194,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     histories
         .latest(
             resource,
-            List.of(backup.section(), lineage, state.tasksDone()),
+            List.of(backup.section(), lineage, state.tasksDone(), state.basesStored()),
             history -> HISTORY_AGE,
             () -> StoredHistory.read(backup.settings().repository(), lineage))
         .value()

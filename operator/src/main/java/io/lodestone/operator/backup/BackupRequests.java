@@ -76,7 +76,7 @@ final class BackupRequests {
   void serve(BackupResource resource, RepositorySettings repository) {
     Optional<EtcdBackupSpec.Request> request = resource.getSpec().request();
     if (request.isEmpty()) {
-      resource.getStatus().conditions.removeIf(one -> one.getType().equals(CONDITION));
+      resource.removeCondition(CONDITION);
       resource.getStatus().lastRequest = request;
     } else if (!request.equals(resource.getStatus().lastRequest)
         && tryStart(resource, request.get(), repository)) {

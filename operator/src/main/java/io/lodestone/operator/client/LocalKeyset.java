@@ -2,6 +2,7 @@ package io.lodestone.operator.client;
 
 import com.google.common.hash.Hashing;
 import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.operator.access.References;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.revisions.files.DurableFiles;
@@ -33,8 +34,7 @@ public record LocalKeyset(Optional<String> given, Path file, SettingsLocation sh
         shell
             .forNewSettings()
             .toAbsolutePath()
-            .resolveSibling(
-                String.join(".", set.namespace(), set.name(), id, RepositorySecrets.KEYSET)),
+            .resolveSibling(String.join(".", set.namespace(), set.name(), id, References.KEYSET)),
         shell);
   }
 

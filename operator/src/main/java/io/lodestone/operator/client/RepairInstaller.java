@@ -1,9 +1,7 @@
 package io.lodestone.operator.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.operator.access.EtcdContainer;
@@ -11,8 +9,8 @@ import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.access.PodProblems;
 import io.lodestone.operator.access.StartScript;
 import io.lodestone.operator.crd.ClusterResource;
-import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.RepositorySpec;
+import io.lodestone.operator.repair.RepairContainer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -22,14 +20,12 @@ import java.util.concurrent.TimeUnit;
  * it.
  */
 record RepairInstaller(StatefulSetClient client) {
-  /** Fields with a manager of their own survive a {@code helm upgrade}. */
-  private static final String MANAGER = "lodestone-repair";
 
   private static final String UNKNOWN_IMAGE = "LODESTONE_IMAGE";
   private static final Duration TIMEOUT_PER_POD = Duration.ofMinutes(5);
 
-  /** Returns a StatefulSet with only the fields to add. */
-  ObjectNode patch(RepositorySpec repository) {
+  /** Returns what to add to the pods. Fails with a hint if they cannot take it. */
+  PodSpec plan(RepositorySpec repository) {
     StatefulSet set = client.statefulSet();
     Optional<ClusterResource> cluster = client.find(ClusterResource.class, client.clusterName());
     Optional<String> image = cluster.flatMap(one -> one.getStatus().workerImage);
@@ -37,64 +33,34 @@ record RepairInstaller(StatefulSetClient client) {
       client.say("replace " + UNKNOWN_IMAGE + " with the operator's image");
     }
     EtcdContainer etcd = EtcdContainer.of(client.api(), set);
-    etcd.requireReadable();
     cluster
         .flatMap(one -> one.getSpec().statefulSet())
-        .ifPresent(
-            spec -> new StartScript(new MemberPods(set, spec, etcd)).requireSafeRollingRestart());
+        .ifPresent(spec -> new StartScript(new MemberPods(set, spec, etcd)).requireSafeStop());
     etcd.unknownScript()
         .ifPresent(
             script ->
                 client.say(
                     "warning: etcd is started by " + script + ", which the repair does not know"));
-    Optional<String> certificate =
-        cluster
-            .flatMap(one -> one.getSpec().tls())
-            .map(EtcdClusterSpec.Tls::secret)
-            .or(etcd::rootCertificateSecret)
-            .filter(secret -> has(secret, "tls.crt"));
-    Optional<String> login =
-        cluster
-            .flatMap(one -> one.getSpec().loginSecret())
-            .filter(secret -> has(secret, "username"));
-    boolean privateAuthority =
-        repository.credentialsSecret().filter(secret -> has(secret, "ca.crt")).isPresent();
-    PodSpec pod =
-        new RepairContainer(set, etcd, repository, privateAuthority, certificate, login)
-            .podSpec(image.orElse(UNKNOWN_IMAGE));
-    cluster.ifPresent(
-        one ->
-            pod.setImagePullSecrets(
-                one.getStatus().workerPullSecrets.stream()
-                    .map(LocalObjectReference::new)
-                    .toList()));
+    return new RepairContainer(client.api(), set, etcd, cluster, repository)
+        .podSpec(image.orElse(UNKNOWN_IMAGE));
+  }
+
+  /** Returns a StatefulSet with only the fields to add. */
+  ObjectNode patch(RepositorySpec repository) {
     ObjectNode manifest =
         Manifests.of(StatefulSet.class, client.name().namespace(), client.name().name());
-    Manifests.spec(manifest).putObject("template").set("spec", Manifests.tree(pod));
+    Manifests.spec(manifest).putObject("template").set("spec", Manifests.tree(plan(repository)));
     return manifest;
   }
 
-  private boolean has(String secret, String key) {
-    return client
-        .find(Secret.class, secret)
-        .filter(found -> found.getData().containsKey(key))
-        .isPresent();
-  }
-
-  void install(ObjectNode patch) throws InterruptedException {
-    if (!isReady(client.statefulSet())) {
+  void install(PodSpec addition) throws InterruptedException {
+    StatefulSet set = client.statefulSet();
+    if (!set.getSpec().getReplicas().equals(set.getStatus().getReadyReplicas())) {
       throw new LodestoneException(
           "automatic repair was not added, since some pods are not ready, and a restart could cost the quorum",
           "the backup runs. Run this again once all pods are ready");
     }
-    StatefulSet set =
-        client
-            .api()
-            .resource(
-                client.api().getKubernetesSerialization().convertValue(patch, StatefulSet.class))
-            .fieldManager(MANAGER)
-            .forceConflicts()
-            .serverSideApply();
+    RepairContainer.apply(client.api(), set, addition);
     if (!"Parallel".equals(set.getSpec().getPodManagementPolicy())) {
       client.say(
           "warning: without podManagementPolicy: Parallel, a damaged pod keeps the later ones from starting after a full stop");
@@ -109,7 +75,7 @@ record RepairInstaller(StatefulSetClient client) {
 
   private void awaitRollout(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    while (!isRolledOut(client.statefulSet())) {
+    while (!RepairContainer.isRolledOut(client.statefulSet())) {
       if (System.nanoTime() - deadline > 0) {
         throw new LodestoneException(
             "the pods have not all restarted with automatic repair"
@@ -122,15 +88,5 @@ record RepairInstaller(StatefulSetClient client) {
       }
       TimeUnit.SECONDS.sleep(1);
     }
-  }
-
-  private static boolean isReady(StatefulSet set) {
-    return set.getSpec().getReplicas().equals(set.getStatus().getReadyReplicas());
-  }
-
-  private static boolean isRolledOut(StatefulSet set) {
-    return isReady(set)
-        && set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration())
-        && set.getSpec().getReplicas().equals(set.getStatus().getUpdatedReplicas());
   }
 }

@@ -1,5 +1,7 @@
 package io.lodestone.operator.client;
 
+import static io.lodestone.operator.access.References.KEYSET;
+
 import io.fabric8.kubernetes.api.model.Secret;
 import io.lodestone.operator.crd.RepositorySpec;
 import io.lodestone.settings.InvalidConfigException;
@@ -14,7 +16,6 @@ import java.util.Optional;
  * @param prefix begins the names of the Secrets
  */
 record RepositorySecrets(StatefulSetClient client, String prefix, BucketAccess bucket) {
-  static final String KEYSET = "keyset.json";
 
   private String credentialsName() {
     return prefix + "-bucket";

@@ -2,6 +2,7 @@ package io.lodestone.operator.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.operator.crd.BackupResource;
@@ -119,8 +120,8 @@ public final class StatefulSetSetup {
     RepositorySpec repository =
         existing.isPresent() ? existing.get().getSpec().repository() : createSecrets();
     RepairInstaller installer = new RepairInstaller(client);
-    Optional<ObjectNode> repair =
-        options.autoRepair() ? Optional.of(installer.patch(repository)) : Optional.empty();
+    Optional<PodSpec> repair =
+        options.autoRepair() ? Optional.of(installer.plan(repository)) : Optional.empty();
     if (!options.receivers().isEmpty()) {
       client.putSecret(receiversSecret(), options.receivers());
     }

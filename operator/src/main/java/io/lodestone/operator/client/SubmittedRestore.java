@@ -103,8 +103,7 @@ public final class SubmittedRestore {
   }
 
   private static boolean hasEnded(RestoreResource restore) {
-    return restore.getStatus().phase == RestorePhase.COMPLETED
-        || restore.getStatus().phase == RestorePhase.FAILED;
+    return restore.getStatus().phase.isOver();
   }
 
   private static boolean isRefused(RestoreResource restore) {

@@ -21,6 +21,7 @@ record ConditionEvents(OperatorContext operator) {
           "Restoring",
           "Copying",
           "Seeding",
+          "UpdatePending",
           "CuttingOver",
           "RollingBack",
           "Finishing",

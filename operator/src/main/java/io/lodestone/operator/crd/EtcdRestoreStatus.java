@@ -77,7 +77,11 @@ public final class EtcdRestoreStatus extends ResourceStatus {
     @JsonProperty("Completed")
     COMPLETED,
     @JsonProperty("Failed")
-    FAILED
+    FAILED;
+
+    public boolean isOver() {
+      return this == COMPLETED || this == FAILED;
+    }
   }
 
   /** A point of a repository that stays the same while the backup grows. */

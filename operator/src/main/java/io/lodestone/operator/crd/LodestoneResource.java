@@ -57,6 +57,10 @@ public abstract class LodestoneResource<S, T extends ResourceStatus> extends Cus
     condition.setObservedGeneration(getMetadata().getGeneration());
   }
 
+  public void removeCondition(String type) {
+    getStatus().conditions.removeIf(one -> one.getType().equals(type));
+  }
+
   public void setReady(Assessment assessment) {
     setCondition(ResourceStatus.READY, assessment);
   }

@@ -18,21 +18,33 @@ import org.jspecify.annotations.NullMarked;
  * @param login what becomes of the login otherwise
  */
 @NullMarked
-record BackupComparison(
+public record BackupComparison(
     List<MemberList.Entry> members, Optional<Assessment> lockout, Assessment login) {
 
   /** Reads the beginning of the point's base. */
   static BackupComparison read(
       RepositorySettings repository, RestorePoint point, LoginCheck logins, boolean resetsRoot)
       throws IOException, InterruptedException {
-    Restore restore =
-        Restore.from(
-                RestorePoints.source(repository).withLineage(point.lineage()).withoutRecording())
-            .at(point.revision());
+    return read(open(repository, point.lineage()).at(point.revision()), logins, resetsRoot);
+  }
+
+  private static BackupComparison read(Restore restore, LoginCheck logins, boolean resetsRoot)
+      throws IOException, InterruptedException {
     RecordedUsers users = restore.recordedUsers();
     return new BackupComparison(
         restore.recordedMembers().members(),
         logins.refusal(users, resetsRoot),
         logins.outcome(users, resetsRoot));
+  }
+
+  /** Reads the beginning of a lineage's newest base. */
+  static BackupComparison readNewest(
+      RepositorySettings repository, String lineage, LoginCheck logins)
+      throws IOException, InterruptedException {
+    return read(open(repository, lineage), logins, false);
+  }
+
+  private static Restore open(RepositorySettings repository, String lineage) {
+    return Restore.from(RestorePoints.source(repository).withLineage(lineage).withoutRecording());
   }
 }

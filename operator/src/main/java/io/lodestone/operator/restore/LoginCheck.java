@@ -108,7 +108,7 @@ record LoginCheck(List<Login> logins, boolean hasCertificate) {
             + " is not the one in the backup, so the restored cluster would reject it; put the old"
             + " password into that Secret, or "
             + (login.isRoot()
-                ? "create this restore again with volumes.resetRootPassword: true, which gives root the Secret's"
+                ? "create a new restore with volumes.resetRootPassword: true, which gives root the Secret's"
                 : "log in as root"));
   }
 

@@ -1,7 +1,6 @@
 package io.lodestone.operator.restore;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
@@ -10,14 +9,15 @@ import io.lodestone.operator.access.References;
 import io.lodestone.operator.access.StartOrder;
 import io.lodestone.operator.access.StartScript;
 import io.lodestone.operator.crd.Assessment;
-import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdClusterStatus;
 import io.lodestone.operator.crd.EtcdRestoreSpec.DataFormat;
 import io.lodestone.operator.crd.EtcdRestoreSpec.IntoVolumes;
 import io.lodestone.operator.crd.EtcdRestoreSpec.ReplacePolicy;
+import io.lodestone.operator.repair.RepairContainer;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.BitnamiScripts;
 import io.lodestone.settings.InvalidConfigException;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,32 +32,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record VolumeChecks(
     References references, ClusterResource cluster, IntoVolumes spec, DataVolume volume) {
-  /** The condition of a backup that says whether a restore would be refused. */
-  public static final String CONDITION = "VolumesCanBeRestored";
-
-  /** Sets that condition if the backup's cluster is a StatefulSet, and removes it if not. */
-  public static void showIn(BackupResource backup, References references) {
-    references
-        .find(ClusterResource.class, backup.getSpec().cluster())
-        .filter(cluster -> cluster.getSpec().statefulSet().isPresent())
-        .ifPresentOrElse(
-            cluster -> backup.setCondition(CONDITION, forecast(references, cluster)),
-            () -> backup.getStatus().conditions.removeIf(one -> one.getType().equals(CONDITION)));
-  }
-
-  private static Assessment forecast(References references, ClusterResource cluster) {
-    try {
-      MemberPods pods = references.memberPods(cluster).orElseThrow();
-      VolumeChecks checks = ofPods(references, cluster, pods, pods.expectedMembers());
-      checks.requireReplaceable();
-      Assessment script = checks.assessStartScript();
-      return script.holds()
-          ? Assessment.yes("NoObstacleFound", "the StatefulSet passes the checks of a restore")
-          : Assessment.yes(script.reason(), "a restore would run, but " + script.message());
-    } catch (LodestoneException e) {
-      return Assessment.failure("InvalidSpec", e);
-    }
-  }
 
   /** Returns the checks for replacing the data of so many members, with the pods' own settings. */
   public static VolumeChecks ofPods(
@@ -197,5 +171,21 @@ public record VolumeChecks(
         : Assessment.no(
             warnings.get(0).reason(),
             warnings.stream().map(Assessment::message).collect(Collectors.joining(". Also, ")));
+  }
+
+  /** Says whether a member that later loses its volume would come back by itself. */
+  Assessment assessLostVolume() {
+    boolean byScript =
+        members() > 1
+            && pods().etcd().scripts().filter(BitnamiScripts::replacesLostMember).isPresent();
+    return byScript || RepairContainer.findIn(pods().set()).isPresent()
+        ? Assessment.yes("RepairsItself", "a member that loses its volume is replaced")
+        : Assessment.no(
+            "NoRepair",
+            "a member that later loses its volume will not get its data back by itself; after the restore, run 'lodestone init --auto-repair --statefulset "
+                + cluster.namespace()
+                + "/"
+                + pods().spec().name()
+                + "'");
   }
 }

@@ -96,6 +96,9 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
   /** Fails on all that is known to keep the restore from its end, before a member is stopped. */
   void requirePossible(AccessSettings repository) throws IOException {
     resource.setCondition("StartScriptIsSafe", checks.assessStartScript());
+    if (format() == DataFormat.ETCD) {
+      resource.setCondition("SurvivesLostVolume", checks.assessLostVolume());
+    }
     if (replaces()) {
       checks.requireReplaceable();
     } else {

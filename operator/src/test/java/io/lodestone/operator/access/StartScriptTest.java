@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.operator.access.ObjectValues.Source;
-import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.ConditionException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,18 +50,30 @@ final class StartScriptTest extends PodFixture {
     assertThat(script.fenceRisk().orElseThrow().hint()).contains("livenessProbe.enabled=false");
   }
 
-  @Test
-  void warnsThatRestartedPodCannotRejoinBeforeFirstUpgrade() {
-    MemberPods pods =
-        pods(
-            "env: ["
-                + BITNAMI
-                + ", {name: ETCD_INITIAL_CLUSTER_STATE, value: new}],"
-                + " lifecycle: {preStop: {exec: {command: [/opt/bitnami/scripts/etcd/prestop.sh]}}}");
+  @ParameterizedTest
+  @ValueSource(strings = {"docker.io/bitnami/etcd:3.5.9", "mirror/etcd", "notmilvusdb/etcd"})
+  void refusesHookThatRemovesMembers(String image) {
+    assertThatThrownBy(() -> withHook(image).requireSafeFullRestart(3))
+        .isInstanceOfSatisfying(
+            ConditionException.class,
+            e -> assertThat(e.hint()).contains("--set removeMemberOnContainerTermination=false"));
+  }
 
-    assertThat(new StartScript(pods).warnings())
-        .map(Assessment::reason)
-        .contains("RemovedMemberCannotRejoin");
+  @ParameterizedTest
+  @ValueSource(strings = {"docker.io/milvusdb/etcd:3.5.25-r1", "milvusdb/etcd@sha256:00"})
+  void acceptsEmptyHookOfMilvus(String image) {
+    assertThatCode(() -> withHook(image).requireSafeFullRestart(3)).doesNotThrowAnyException();
+    assertThat(withHook(image).warnings()).isEmpty();
+  }
+
+  private StartScript withHook(String image) {
+    return new StartScript(
+        pods(
+            "image: '"
+                + image
+                + "', env: ["
+                + BITNAMI
+                + "], lifecycle: {preStop: {exec: {command: [/opt/bitnami/scripts/etcd/prestop.sh]}}}"));
   }
 
   @ParameterizedTest

@@ -117,26 +117,21 @@ public final class BitnamiScripts {
         "disasterRecovery.enabled=false");
   }
 
-  /** Returns the danger in stopping pods whose {@code preStop} hook has this command. */
-  public Optional<Risk> stopRisk(List<String> hook) {
+  /**
+   * Returns the danger in stopping pods whose {@code preStop} hook has this command. The hook of
+   * Milvus's image is empty.
+   */
+  public Optional<Risk> stopRisk(List<String> hook, String image) {
     return riskIf(
-        runs(hook, "prestop.sh"),
+        isStopHook(hook) && !image.matches("(.*/)?milvusdb/etcd([:@].*)?"),
         "HookRemovesMembers",
-        "the chart's preStop hook can remove each member that stops, so the old data may not start"
-            + " as a cluster again without a restore",
+        "the chart's preStop hook removes each member that stops, so a full stop breaks up the cluster, and a pod that restarts may never rejoin",
         "removeMemberOnContainerTermination=false");
   }
 
-  /**
-   * Returns the danger in restarting one pod with this hook. Any upgrade of the release ends it.
-   */
-  public Optional<Risk> restartRisk(List<String> hook) {
-    return riskIf(
-        stopRisk(hook).isPresent() && settings.list("initial-cluster-state").contains("new"),
-        "RemovedMemberCannotRejoin",
-        "the chart's preStop hook can remove a member that restarts, which may then fail to rejoin"
-            + " while the release's initial cluster state is new",
-        "removeMemberOnContainerTermination=false");
+  /** Whether a {@code preStop} hook is the chart's. */
+  public static boolean isStopHook(List<String> hook) {
+    return runs(hook, "prestop.sh");
   }
 
   /** Returns the danger in fencing members whose liveness probe has this command. */
@@ -202,6 +197,14 @@ public final class BitnamiScripts {
                 .orElse("")
                 .contains(settings.get("initial-advertise-peer-urls").orElse(""));
     return !founder && emptyVolumeRisk().isEmpty();
+  }
+
+  /**
+   * Whether a pod that has lost its volume replaces its member. Those charts, from 11 on, set no
+   * cluster state.
+   */
+  public boolean replacesLostMember() {
+    return settings.get("initial-cluster-state").isEmpty() && addsEmptyMember();
   }
 
   /** Reads root's password as the scripts do, also in a container outside of the chart. */

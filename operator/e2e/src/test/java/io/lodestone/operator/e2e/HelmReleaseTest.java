@@ -1,5 +1,7 @@
 package io.lodestone.operator.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -22,11 +24,11 @@ final class HelmReleaseTest {
     scenario.install();
     scenario.backUp();
     scenario.restoreKeys();
-    scenario.restoreToPoint();
-    scenario.surviveRestartsAndUpgrade();
     scenario.recoverLostNamespace();
-    scenario.requireUpgradeBeforeRepair();
     scenario.addRepair();
+    scenario.restoreToPoint();
+    scenario.surviveRestarts();
+    scenario.surviveLostVolume();
     scenario.repairDamagedMember();
     scenario.scaleUp();
     scenario.migrateAndRollBack();
@@ -36,6 +38,19 @@ final class HelmReleaseTest {
   void refusesRestoreThatStartScriptWouldErase(TestNamespace here) throws Exception {
     ReleaseScenario scenario = ReleaseScenario.of(here, Layout.CHART_12);
     scenario.installWithDisasterRecovery();
-    scenario.refuseRestore();
+    scenario.refuseRestore("disasterRecovery.enabled=false");
+  }
+
+  @Test
+  @LongForm
+  void refusesRestoreUntilStopHookIsOff(TestNamespace here) throws Exception {
+    ReleaseScenario scenario = ReleaseScenario.of(here, Layout.CHART_8);
+    scenario.install("removeMemberOnContainerTermination=true");
+    scenario.refuseRestore("removeMemberOnContainerTermination=false");
+    assertThat(scenario.laptop().run("init", "--auto-repair").refusal())
+        .contains("removeMemberOnContainerTermination=false");
+    scenario.release().apply("removeMemberOnContainerTermination=false");
+    scenario.restoreToPoint();
+    scenario.surviveRestarts();
   }
 }

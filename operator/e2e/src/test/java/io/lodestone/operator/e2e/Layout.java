@@ -12,7 +12,10 @@ import org.jspecify.annotations.NullMarked;
 enum Layout {
   /** With a password and JWT. */
   CHART_12("scripted-etcd", "behavior=12"),
-  CHART_8("scripted-etcd", "behavior=8,auth.rbac.create=false,auth.token.enabled=false"),
+  /** Without a login. As under Milvus, no hook removes members. */
+  CHART_8(
+      "scripted-etcd",
+      "behavior=8,removeMemberOnContainerTermination=false,auth.rbac.create=false,auth.token.enabled=false"),
   MUTUAL_TLS("tls-etcd", "replicaCount=3");
 
   private final String chart;

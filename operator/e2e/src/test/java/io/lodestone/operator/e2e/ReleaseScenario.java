@@ -13,6 +13,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.MemberAddRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.operator.crd.BackupResource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,17 +84,15 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
         .isNotEmptyFile();
   }
 
-  /**
-   * Checks what {@code Completed} promises. Without a start script, a lost volume needs the repair.
-   */
-  void surviveRestartsAndUpgrade() {
+  void surviveRestarts() {
     Map<String, Long> before = keys();
-    // Bitnami's chart 8 survives no restart before its first upgrade, even without a restore.
-    release.apply("podAnnotations.upgraded=once");
     IntStream.range(0, release.replicas()).forEach(release::restart);
-    if (release.layout().hasStartScript()) {
-      release.loseVolume(1);
-    }
+    assertThat(keys()).isEqualTo(before);
+  }
+
+  void surviveLostVolume() {
+    Map<String, Long> before = keys();
+    release.loseVolume(1);
     assertThat(keys()).isEqualTo(before);
   }
 
@@ -105,6 +104,13 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
     assertThat(release.keys(PREFIX)).isEmpty();
     recoverFromBucket();
     assertThat(keys()).isEqualTo(before);
+    // Only chart 12 replaces a lost member without the repair container.
+    boolean byScript = release.layout() == Layout.CHART_12;
+    assertThat(here.kubectl("get", "etcdrestores", "--output=yaml"))
+        .contains(byScript ? "RepairsItself" : "NoRepair");
+    if (byScript) {
+      surviveLostVolume();
+    }
   }
 
   private void recoverFromBucket() throws Exception {
@@ -117,15 +123,6 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
     }
     recover(line);
     assertGreen();
-  }
-
-  /** Expects a release that was never upgraded. */
-  void requireUpgradeBeforeRepair() throws Exception {
-    if (release.layout() == Layout.CHART_8) {
-      assertThat(laptop.run("init", "--auto-repair").refusal())
-          .contains("removeMemberOnContainerTermination=false");
-      release.apply("podAnnotations.upgraded=again");
-    }
   }
 
   void addRepair() throws Exception {
@@ -142,11 +139,13 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
     Files.setOwner(Files.write(database, new byte[32_768]), owner);
     release.restart(2);
     assertThat(here.kubectl("logs", "etcd-2", "--container=repair")).contains("has rejoined");
-    release.loseVolume(1);
     assertThat(keys()).isEqualTo(before);
   }
 
-  /** Also turns off what a migration refuses, which saves one restart of all pods. */
+  /**
+   * Upgrades the release. Also turns off what a migration refuses, which saves one restart of all
+   * pods.
+   */
   void scaleUp() {
     Map<String, Long> before = keys();
     if (!release.layout().hasStartScript()) {
@@ -159,14 +158,25 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
             .until(() -> etcd.write(ClusterGrpc.getMemberAddMethod(), add).hasMember());
       }
     }
-    release.apply(
-        ObjectArrays.concat(migrationValues(), "replicaCount=4,initialClusterState=existing"));
-    assertThat(release.pods())
-        .hasSize(4)
-        .allMatch(
-            pod ->
-                pod.getSpec().getInitContainers().stream()
-                    .anyMatch(one -> one.getName().equals("repair")));
+    release.apply(ObjectArrays.concat(migrationValues(), "replicaCount=4"));
+    HelmRelease.patiently("the repair container's new settings")
+        .until(
+            () ->
+                here.get(StatefulSet.class, "etcd")
+                    .getSpec()
+                    .getTemplate()
+                    .getSpec()
+                    .getInitContainers()
+                    .toString()
+                    .contains("etcd-3="));
+    release.awaitServing();
+    here.awaitReason(BackupResource.class, "etcd", "SameSettings");
+    assertThat(release.pods()).hasSize(4);
+    Path data = release.dataDirectory(3);
+    Path volume = release.layout().hasStartScript() ? data.resolve("..") : data;
+    assertThat(volume.resolve("lodestone-recover-journal.json"))
+        .content()
+        .doesNotContain("was repaired");
     assertThat(keys()).isEqualTo(before);
   }
 
@@ -176,20 +186,19 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
 
   private String[] migrationValues() {
     return release.layout() == Layout.CHART_8
-        ? new String[] {"removeMemberOnContainerTermination=false", "livenessProbe.enabled=false"}
+        ? new String[] {"livenessProbe.enabled=false"}
         : new String[0];
   }
 
-  /** Expects a release whose start script would delete the data after a full stop. */
-  void refuseRestore() throws Exception {
+  /** Expects a release that needs this Helm value before a restore. */
+  void refuseRestore(String value) throws Exception {
     long generation = here.get(StatefulSet.class, "etcd").getMetadata().getGeneration();
     Map<String, Long> before = keys();
     laptop.run("init", here.repository("etcd")).report();
     Laptop.Result status = laptop.run("status");
     assertThat(status.exitCode()).isEqualTo(3);
-    assertThat(status.out()).contains("disasterRecovery.enabled");
-    assertThat(laptop.run("recover", "--replace-running", "--yes").refusal())
-        .contains("disasterRecovery.enabled");
+    assertThat(status.out()).contains(value);
+    assertThat(laptop.run("recover", "--replace-running", "--yes").refusal()).contains(value);
     assertThat(here.kubectl("get", "etcdrestores", "--output=name")).isEmpty();
     assertThat(here.get(StatefulSet.class, "etcd").getMetadata().getGeneration())
         .isEqualTo(generation);
@@ -203,6 +212,14 @@ record ReleaseScenario(TestNamespace here, HelmRelease release, Laptop laptop) {
         .hasSize(3)
         .allMatch(member -> member.get("proved").asBoolean());
     assertThat(report.get("backup").asText()).isEqualTo("resumed");
+    long revision = report.get("revision").asLong();
+    BackupResource backup =
+        here.awaitThat(
+            BackupResource.class,
+            "etcd",
+            found ->
+                found.getStatus().lastBase.filter(base -> base.revision() >= revision).isPresent());
+    assertThat(backup.getStatus().gaps).contains(0);
     release.awaitServing();
     return report;
   }

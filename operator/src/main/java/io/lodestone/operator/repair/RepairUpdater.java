@@ -1,0 +1,97 @@
+package io.lodestone.operator.repair;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.access.StartScript;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.BackupResource;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.MigrationResource;
+import io.lodestone.operator.crd.RepositorySpec;
+import io.lodestone.operator.crd.ResourceStatus;
+import io.lodestone.operator.crd.RestoreResource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Updates the repair container after etcd's settings have changed, as by a {@code helm upgrade}.
+ * That restarts the pods, so it ignores settings that no repair reads, and keeps the image.
+ * Confined to one reconciliation.
+ */
+public record RepairUpdater(KubernetesClient client, ClusterResource cluster, MemberPods pods) {
+  /** The condition of a backup whose repository the repair container uses. */
+  public static final String CONDITION = "RepairIsCurrent";
+
+  /**
+   * Updates the container if that is safe now, and returns the condition; empty if this backup has
+   * no such container.
+   */
+  public Optional<Assessment> update(BackupResource backup) {
+    RepositorySpec repository = backup.getSpec().repository();
+    try {
+      return RepairContainer.findIn(pods.set())
+          .filter(present -> RepairContainer.isBuiltFor(present, repository))
+          .map(present -> update(present, repository));
+    } catch (LodestoneException | KubernetesClientException e) {
+      Assessment cause = Assessment.failure("UpdateFailed", e);
+      return Optional.of(
+          Assessment.no(cause.reason(), "cannot update the repair container: " + cause.message()));
+    }
+  }
+
+  private Assessment update(Container present, RepositorySpec repository) {
+    RepairContainer wanted =
+        new RepairContainer(client, pods.set(), pods.etcd(), Optional.of(cluster), repository);
+    List<String> outdated = wanted.outdatedIn(present);
+    if (outdated.isEmpty()) {
+      return Assessment.yes("SameSettings", "the repair container has etcd's settings");
+    }
+    String finding = "the repair container differs from etcd's in " + String.join(", ", outdated);
+    if (!RepairContainer.isManagedIn(pods.set())) {
+      return Assessment.no(
+          "RepairOutdated",
+          finding
+              + "; correct its manifest, which 'lodestone init --auto-repair --dry-run' prints with --statefulset");
+    }
+    new StartScript(pods).requireSafeStop();
+    // During another rollout, Kubernetes would stop the last pod while an earlier one is down.
+    if (RepairContainer.isRolledOut(pods.set()) && isHealthy() && !isInUse()) {
+      RepairContainer.apply(client, pods.set(), wanted.podSpec(present.getImage()));
+    }
+    return Assessment.no(
+        "UpdatePending",
+        finding
+            + "; the operator updates it once all pods are updated and healthy, and no restore or migration is under way");
+  }
+
+  private boolean isHealthy() {
+    return cluster.getStatus().members.size() == pods.replicas()
+        && cluster
+            .condition(ResourceStatus.READY)
+            .filter(ready -> ready.getStatus().equals("True"))
+            .isPresent();
+  }
+
+  private boolean isInUse() {
+    return list(RestoreResource.class)
+            .anyMatch(
+                one ->
+                    one.getSpec().cluster().equals(cluster.name())
+                        && !one.getStatus().phase.isOver())
+        || list(MigrationResource.class)
+            .filter(one -> !one.getStatus().ended && !one.getSpec().dryRun())
+            .anyMatch(
+                one ->
+                    List.of(one.getSpec().source(), one.getSpec().destination())
+                        .contains(cluster.name()));
+  }
+
+  private <T extends HasMetadata> Stream<T> list(Class<T> type) {
+    return client.resources(type).inNamespace(cluster.namespace()).list().getItems().stream();
+  }
+}
