@@ -87,7 +87,7 @@ final class GuidesRunTest {
         source.etcdctl("put", "/config/db", "meanwhile");
         List<String> status = line(migrate, "migrate status --config");
         await().atMost(TIMEOUT).until(() -> run(status).out().matches("(?si).*steady.*"));
-        run(line(migrate, "migrate cutover"));
+        run(line(migrate, "migrate cutover --config"));
         run(line(migrate, "migrate finish --config"));
 
         assertThat(migration.waitFor(30)).as(migration.output()).isZero();
