@@ -246,7 +246,7 @@ final class FileKeeperTest {
     keep(FileSelection.KNOWN);
 
     assertThat(keptAt(now)).containsKeys("/srv/api/authz.yaml", "/srv/rke2/server/token");
-    assertThat(FileReferences.notKept(newest())).containsExactly("/srv/api/absent.key");
+    assertThat(missingFrom(newest())).containsExactly("/srv/api/absent.key");
   }
 
   @Test
@@ -269,7 +269,7 @@ final class FileKeeperTest {
     keep(FileSelection.KNOWN);
 
     assertThat(keptAt(now)).isEqualTo(files);
-    assertThat(FileReferences.notKept(newest())).isEmpty();
+    assertThat(missingFrom(newest())).isEmpty();
     assertThat(keeper.isUpToDate(sets("backup", KEYSET))).isTrue();
     write("/etc/etcd/pki/peer.key", "of a second migration");
     assertThat(keeper.isUpToDate(sets("backup", KEYSET))).isFalse();
@@ -387,7 +387,12 @@ final class FileKeeperTest {
     keep(FileSelection.KNOWN);
 
     assertThat(keptAt(now)).containsOnlyKeys(own);
-    assertThat(FileReferences.notKept(newest())).isEmpty();
+    assertThat(missingFrom(newest())).isEmpty();
     assertThat(keptAfterDeleting(manifests)).containsExactlyInAnyOrderElementsOf(own.subList(0, 3));
+  }
+
+  private static List<String> missingFrom(List<KeptFile> files) {
+    List<String> kept = files.stream().map(KeptFile::path).toList();
+    return FileReferences.required(files).stream().filter(path -> !kept.contains(path)).toList();
   }
 }

@@ -105,12 +105,6 @@ public final class FileReferences {
         .toString();
   }
 
-  /** Returns the required paths that these files name and do not include, in order. */
-  public static List<String> notKept(Collection<KeptFile> files) {
-    Set<String> kept = files.stream().map(KeptFile::path).collect(Collectors.toSet());
-    return required(files).stream().filter(path -> !kept.contains(path)).toList();
-  }
-
   /**
    * Returns the paths that these files require, in order. What a drop-in has reset does not count.
    */

@@ -53,7 +53,7 @@ final class FileReferencesTest {
               Optional.of(
                   Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))));
 
-      assertThat(FileReferences.notKept(List.of(manifest)))
+      assertThat(FileReferences.required(List.of(manifest)))
           .as(text)
           .contains("/etc/key")
           .doesNotContain("/optional");
@@ -63,7 +63,7 @@ final class FileReferencesTest {
   @Test
   void ignoresEnvironmentFilesThatDropInHasReset() {
     assertThat(
-            FileReferences.notKept(
+            FileReferences.required(
                 List.of(
                     kept("/etc/old.env", "ETCD_KEY_FILE=/etc/old.key"),
                     kept(
@@ -86,16 +86,16 @@ final class FileReferencesTest {
             "/etc/systemd/system/kubelet.service.d/20-etcd.conf",
             "ExecStart=\nExecStart=/usr/bin/kubelet --config=/etc/own.yaml");
 
-    assertThat(FileReferences.notKept(List.of(packaged)))
+    assertThat(FileReferences.required(List.of(packaged)))
         .containsExactly("/etc/kubelet.conf", "/etc/old.yaml");
-    assertThat(FileReferences.notKept(List.of(standalone, packaged)))
+    assertThat(FileReferences.required(List.of(standalone, packaged)))
         .containsExactly("/etc/own.yaml");
   }
 
   @Test
   void doesNotRequireCaBundleOfSystem() {
     assertThat(
-            FileReferences.notKept(
+            FileReferences.required(
                 List.of(
                     kept(
                         "/etc/lodestone/agent.env",
