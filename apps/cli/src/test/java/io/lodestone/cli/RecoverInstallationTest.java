@@ -1,9 +1,11 @@
 package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +37,14 @@ final class RecoverInstallationTest {
           .contains("have force-new-cluster", "recovery: incomplete");
       assertThat(machine.run("systemctl revert etcd && launcher init --auto-repair"))
           .contains("recovery: ready; a bare machine first needs /usr/local/bin/etcd");
+      // Files come back as of the point, so that must lie after the revert.
+      machine.run("etcdctl put marker reverted");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertThat(machine.run("launcher backup get marker || true"))
+                      .contains("reverted"));
 
       machine.run(
           """
@@ -52,7 +62,7 @@ final class RecoverInstallationTest {
           .containsPattern("add +the unit " + UNITS + "etcd.service")
           .containsPattern("add +the drop-in .*lodestone-repair.conf")
           .contains("host: installed automatic repair", "the agent has backed up")
-          .doesNotContain("override.conf");
+          .doesNotContain("override.conf", "hardware address");
       assertThat(machine.run("systemctl is-enabled etcd etcd-defrag").lines())
           .containsExactly("enabled", "enabled");
       machine.run("systemctl stop etcd && rm -r /var/lib/keys/member && systemctl start etcd");

@@ -76,6 +76,8 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     logging.getLogger("io.javalin").setLevel(Level.OFF);
     // Azure's client logs every failed attempt. What remains after its retries is reported by us.
     logging.getLogger("com.azure").setLevel(Level.OFF);
+    // Netty warns if no interface has a hardware address, which it wants only to name channels.
+    logging.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     CHANNELS.setLevel(java.util.logging.Level.SEVERE);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
