@@ -134,6 +134,9 @@ record RepairFindings(
     List<PeerStatus> led =
         running.stream().filter(status -> status.state() == PeerStatus.State.HAS_LEADER).toList();
     if (led.isEmpty()) {
+      if (!hasRun && isNewVoter(running)) {
+        return Others.AWAIT_FIRST_START;
+      }
       boolean severalVote =
           running.stream().anyMatch(status -> possibleVoters(status.members()).size() > 1);
       return hasRun && severalVote ? Others.LACK_QUORUM : Others.SAY_NOTHING;
@@ -141,6 +144,19 @@ record RepairFindings(
     return !hasRun && (led.stream().anyMatch(this::expectsMember) || isAddedByScript(led))
         ? Others.AWAIT_FIRST_START
         : Others.HAVE_LEADER;
+  }
+
+  /**
+   * Whether this voter was added and has never run, so that it has no name yet. A cluster that
+   * grows from one to two has no leader until it starts.
+   */
+  private boolean isNewVoter(List<PeerStatus> running) {
+    return data.state() == DataCondition.State.MISSING
+        && !hadData()
+        && running.stream()
+            .filter(other -> other.state() == PeerStatus.State.NO_LEADER && expectsMember(other))
+            .flatMap(other -> other.members().stream())
+            .anyMatch(entry -> isOwn(entry) && entry.name().isEmpty() && !entry.learner());
   }
 
   /** Whether this is a new pod, as after a scale-up, that its start script will add. */

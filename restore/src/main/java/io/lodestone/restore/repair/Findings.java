@@ -9,8 +9,8 @@ public interface Findings {
   enum Others {
     HAVE_LEADER,
     /**
-     * They have a leader and list this member as never started, and its settings lead to them. Or
-     * they do not list it yet, and its start script adds it.
+     * They list this member as never started, and its settings lead to them. Or they do not list it
+     * yet, and its start script adds it.
      */
     AWAIT_FIRST_START,
     /** None has a leader, but one knows that this member has run. */

@@ -13,13 +13,18 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.MemberAddRequest;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.api.etcdserverpb.MemberRemoveRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.MetricsScraper;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.sandbox.EtcdMember;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -236,5 +241,58 @@ final class StartupRejoinTest {
     cluster.backUp();
     assertThat(cluster.start(2).action()).as("a founder that is late").isEqualTo(FIRST_START);
     assertThat(cluster.read(2).getCount()).isOne();
+  }
+
+  @Test
+  void startsAddedVoterThatLeaderlessClusterWaitsFor() throws Exception {
+    cluster =
+        new RepairedCluster(
+            "3.5", folder, folder.resolve("backup"), 2, "--strict-reconfig-check=false");
+    cluster.put(0, "early", 40);
+    cluster.backUp();
+    EtcdMember second = cluster.etcd.member(1);
+    var members = ClusterGrpc.newBlockingStub(cluster.etcd.channel(0));
+    long oldId = cluster.read(1).getHeader().getMemberId();
+    assertThat(
+            members
+                .memberRemove(MemberRemoveRequest.newBuilder().setID(oldId).build())
+                .getMembersList())
+        .hasSize(1);
+    cluster.wipe(1);
+    await().atMost(Duration.ofMinutes(1)).until(this::leaderOfFirst, id -> id != 0 && id != oldId);
+    cluster.etcd.awaitReady(0);
+    assertThat(
+            members
+                .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(second.peerUrl()).build())
+                .getMembersList())
+        .hasSize(2);
+    await().atMost(Duration.ofMinutes(1)).until(() -> leaderOfFirst() == 0);
+
+    assertThatThrownBy(() -> cluster.repair(1), "with settings that would not join")
+        .hasMessageContaining("has other members");
+    String joining = "--initial-cluster-state=existing";
+    cluster.configure(1, joining);
+    assertThat(cluster.repair(1).action()).isEqualTo(FIRST_START);
+
+    String peers =
+        "--initial-cluster=m1=" + cluster.etcd.member(0).peerUrl() + ",m2=" + second.peerUrl();
+    try (EtcdMember added =
+        new EtcdMember(
+            cluster.etcd.release(),
+            second.name(),
+            URI.create("http://" + second.endpoint()).getPort(),
+            URI.create(second.peerUrl()).getPort(),
+            second.dataDir(),
+            List.of(peers, joining))) {
+      added.start();
+      cluster.etcd.awaitReady(0);
+      assertThat(cluster.read(0).getCount()).isEqualTo(40);
+    }
+  }
+
+  private long leaderOfFirst() {
+    return MaintenanceGrpc.newBlockingStub(cluster.etcd.channel(0))
+        .status(StatusRequest.getDefaultInstance())
+        .getLeader();
   }
 }
