@@ -145,7 +145,7 @@ final class RestoreObjectsTest {
 
   @Test
   void whatActsOnceComesOnlyByNameAndWhatIsLostIsNoted() throws Exception {
-    cluster.kubectl("create -f ../operator/chart/crds");
+    cluster.kubectl("create -f ../../operator/chart/crds");
     cluster.kubectl("create -f " + BackedUpKubernetes.FILES.resolve("one-time-definitions.yaml"));
     cluster.kubectl("wait --for=condition=Established crd --all");
     cluster.kubectl("create namespace once");
