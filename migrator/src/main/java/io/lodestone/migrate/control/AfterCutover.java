@@ -15,6 +15,7 @@ import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.migrate.run.RunContext;
+import io.lodestone.migrate.run.SupersededException;
 import io.lodestone.migrate.run.Transition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,10 +48,12 @@ final class AfterCutover {
   private final RunContext run;
   private final MigrationStateTracker tracker;
   private final Transition transition;
-  private final Optional<MigrationRequest> own;
   private final Finish finish;
   private final Backoff backoff =
       Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(10)).withoutJitter();
+
+  /** The request whose failure ends the run: that of this process, or what has superseded it. */
+  private Optional<MigrationRequest> own;
 
   private Deadline retry;
   private Deadline grace;
@@ -185,12 +188,7 @@ final class AfterCutover {
   private void refuseOutdatedFinish() {
     for (MigrationRequest end : List.of(MigrationRequest.FINISH, MigrationRequest.FORCE_FINISH)) {
       if (tracker.isAsked(end)) {
-        LodestoneException outdated =
-            new LodestoneException(
-                    "the migration was rolled back meanwhile",
-                    "check its status before you finish it")
-                .remediedBy(MigrationRemedy.STATUS);
-        tracker.refuse(end, JournaledFailure.facts(outdated));
+        tracker.refuse(end, JournaledFailure.facts(StateChecks.outdatedFinish()));
       }
     }
   }
@@ -323,6 +321,10 @@ final class AfterCutover {
 
   /** Reports a failure to whoever has asked, and goes on. Throws it if the run must end. */
   private void survive(Optional<MigrationRequest> request, LodestoneException failure) {
+    if (failure instanceof SupersededException superseded && own.isPresent()) {
+      // If this process ended instead, whoever has asked would take its failure for the answer.
+      own = Optional.of(superseded.successor());
+    }
     boolean unproved = failure instanceof VerificationException && request.isEmpty();
     if (failure instanceof StoppedException
         || Thread.currentThread().isInterrupted()

@@ -8,6 +8,7 @@ import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.clients.ClientSwitches;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.Lifecycle;
 import io.lodestone.migrate.journal.Position;
 import io.lodestone.migrate.journal.Stage;
 import java.io.IOException;
@@ -106,7 +107,11 @@ public final class MigrationControl {
    */
   public void finish(MigrationRequest request) throws IOException, InterruptedException {
     if (!tryRequest(request)) {
+      boolean meantToKeepDestination = Lifecycle.allows(stage(), Lifecycle.Step.CUT_OVER);
       local.carryOut(request);
+      if (meantToKeepDestination && stage() == Stage.ROLLED_BACK) {
+        throw StateChecks.outdatedFinish();
+      }
     }
     Position ended = Position.of(directory.entries());
     if (options.strategy().retiresSource() && !ended.retired() && ended.stage() == Stage.DONE) {

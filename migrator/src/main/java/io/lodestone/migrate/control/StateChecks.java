@@ -47,6 +47,13 @@ final class StateChecks {
         .remediedBy(stage.isFinal() ? MigrationRemedy.STATUS : MigrationRemedy.RUN);
   }
 
+  /** The answer to a request to finish that a rollback has overtaken. */
+  static LodestoneException outdatedFinish() {
+    return new LodestoneException(
+            "the migration was rolled back meanwhile", "check its status before you finish it")
+        .remediedBy(MigrationRemedy.STATUS);
+  }
+
   /** Whether the migration was aborted already. Fails if it is too late to abort. */
   static boolean checkAborted(Stage stage) {
     if (stage == Stage.ABORTED) {

@@ -27,6 +27,7 @@ import io.lodestone.migrate.run.FencedSteps;
 import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.migrate.run.RunContext;
+import io.lodestone.migrate.run.SupersededException;
 import io.lodestone.migrate.run.TransferMethod;
 import io.lodestone.migrate.run.Transition;
 import java.io.IOException;
@@ -266,10 +267,10 @@ public final class MemberReplacement implements TransferMethod, Transition {
   /** Ends the current step if a rollback is requested, and still possible. */
   private void yieldToRollback() {
     tracker.checkStopRequest();
-    if (Lifecycle.allows(tracker.stage(), Lifecycle.Step.CUT_OVER)
-        && (tracker.isAsked(MigrationRequest.ROLLBACK)
-            || tracker.isAsked(MigrationRequest.MERGE))) {
-      throw superseded("a rollback");
+    for (MigrationRequest rollback : List.of(MigrationRequest.MERGE, MigrationRequest.ROLLBACK)) {
+      if (Lifecycle.allows(tracker.stage(), Lifecycle.Step.CUT_OVER) && tracker.isAsked(rollback)) {
+        throw new SupersededException(rollback);
+      }
     }
   }
 
@@ -284,7 +285,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
 
   private void yieldToForce(boolean forced) {
     if (!forced && tracker.isAsked(MigrationRequest.FORCE_FINISH)) {
-      throw superseded("a forced finish");
+      throw new SupersededException(MigrationRequest.FORCE_FINISH);
     }
   }
 
@@ -322,12 +323,6 @@ public final class MemberReplacement implements TransferMethod, Transition {
             .map(Member::getName)
             .toList();
     machines.requireShutDown(unreachable, answering, ofOldMembers);
-  }
-
-  private static LodestoneException superseded(String request) {
-    return new LodestoneException(
-            request + " was requested meanwhile", "check the migration's status")
-        .remediedBy(MigrationRemedy.STATUS);
   }
 
   /** Watches the members that are to leave. */

@@ -218,6 +218,44 @@ final class MachineRequestsTest {
         });
   }
 
+  @ParameterizedTest
+  @CsvSource({"FINISH", "FORCE_FINISH"})
+  void finishingProcessCarriesOutLaterRollback(Command end) {
+    whileFirstApiServerMoves(
+        (world, operator) -> {
+          operator.running().forEach(invocation -> invocation.process.kill());
+          Operator.Invocation finish = operator.start(end);
+          world.simulation.runUntil(() -> apiServer(world, "old2") == State.HALFWAY, PATIENCE);
+
+          Operator.Invocation rollback = operator.start(Command.ROLLBACK);
+          world.simulation.runUntil(() -> operator.running().isEmpty(), PATIENCE);
+
+          assertThat(rollback.failure).isEmpty();
+          assertThat(world.stage()).isEqualTo(Stage.ROLLED_BACK);
+          assertThat(finish.failure.orElseThrow()).hasMessageContaining("rolled back meanwhile");
+        });
+  }
+
+  @Test
+  void waitingRollbackCarriesOutForcedFinish() {
+    whileFirstApiServerMoves(
+        (world, operator) -> {
+          operator.running().forEach(invocation -> invocation.process.kill());
+          world.clientAtNewMembers = true;
+          Operator.Invocation rollback = operator.start(Command.ROLLBACK);
+          world.simulation.runFor(PATIENCE);
+          assertThat(world.stage()).isEqualTo(Stage.REMOVING_NEW_MEMBERS);
+
+          world.forced = true;
+          Operator.Invocation finish = operator.start(Command.FORCE_FINISH);
+          world.simulation.runUntil(() -> operator.running().isEmpty(), PATIENCE);
+
+          assertThat(finish.failure).isEmpty();
+          assertThat(rollback.failure).isEmpty();
+          assertThat(world.stage()).isEqualTo(Stage.ROLLED_BACK);
+        });
+  }
+
   /** Runs {@code test} in moves from three machines to three. */
   private static void whileFirstApiServerMoves(BiConsumer<ReplacementWorld, Operator> test) {
     whileFirstApiServerMoves(List.of(), test);
