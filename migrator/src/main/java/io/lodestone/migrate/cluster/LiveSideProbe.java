@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.LiveSide;
+import java.util.OptionalLong;
 
 /**
  * Works out from their alarms, revisions and histories which of two clusters is live. Changes
@@ -19,6 +20,18 @@ public record LiveSideProbe(Cluster source, Cluster destination, FenceKind fence
     boolean isShared(long revision) throws InterruptedException;
   }
 
+  /**
+   * What the clusters have shown.
+   *
+   * @param equalAt the revision at which both were found equal. A side without a fence may have
+   *     written since, so their current revisions do not tell it.
+   */
+  public record Result(LiveSide side, OptionalLong equalAt) {
+    private Result(LiveSide.Finding finding, String evidence) {
+      this(new LiveSide(finding, evidence), OptionalLong.empty());
+    }
+  }
+
   private record Seen(boolean fenced, long revision) {
     static Seen of(Cluster cluster) {
       // In this order, the revision of a fenced cluster is its last.
@@ -31,18 +44,17 @@ public record LiveSideProbe(Cluster source, Cluster destination, FenceKind fence
     }
   }
 
-  public LiveSide inspect() throws InterruptedException {
+  public Result inspect() throws InterruptedException {
     Seen old;
     try {
       old = Seen.of(source);
     } catch (LodestoneException e) {
-      return new LiveSide(
-          LiveSide.Finding.UNKNOWN, "the source cannot be asked: " + e.getMessage());
+      return new Result(LiveSide.Finding.UNKNOWN, "the source cannot be asked: " + e.getMessage());
     }
     try {
       return compareWith(old);
     } catch (LodestoneException e) {
-      return new LiveSide(
+      return new Result(
           isOpen(old) ? LiveSide.Finding.NOT_CUT_OVER : LiveSide.Finding.UNKNOWN,
           "the source " + old + ", and the destination cannot be asked: " + e.getMessage());
     }
@@ -52,25 +64,28 @@ public record LiveSideProbe(Cluster source, Cluster destination, FenceKind fence
     return fence == FenceKind.ALARM && !old.fenced();
   }
 
-  private LiveSide compareWith(Seen old) throws InterruptedException {
+  private Result compareWith(Seen old) throws InterruptedException {
     if (destination.hasPlaceholders()) {
-      return new LiveSide(
+      return new Result(
           old.fenced() ? LiveSide.Finding.CUTOVER_INTERRUPTED : LiveSide.Finding.NOT_CUT_OVER,
           "the source " + old + ", and the destination has never taken a client's write");
     }
     Seen fresh = Seen.of(destination);
     String evidence = "the source " + old + ", and the destination " + fresh;
     if (destination.id() == source.id()) {
-      return new LiveSide(LiveSide.Finding.UNKNOWN, "both lists of endpoints lead to one cluster");
+      return new Result(LiveSide.Finding.UNKNOWN, "both lists of endpoints lead to one cluster");
     }
     if (isOpen(old) && !fresh.fenced() && fresh.revision() <= source.revision()) {
-      return new LiveSide(LiveSide.Finding.NOT_CUT_OVER, evidence);
+      return new Result(LiveSide.Finding.NOT_CUT_OVER, evidence);
     }
     long common = Math.min(old.revision(), fresh.revision());
-    return history.isShared(common)
-        ? new LiveSide(find(old, fresh), evidence + "; they were equal at revision " + common)
-        : new LiveSide(
-            LiveSide.Finding.UNKNOWN, evidence + "; each may have writes that the other lacks");
+    if (!history.isShared(common)) {
+      return new Result(
+          LiveSide.Finding.UNKNOWN, evidence + "; each may have writes that the other lacks");
+    }
+    return new Result(
+        new LiveSide(find(old, fresh), evidence + "; they were equal at revision " + common),
+        OptionalLong.of(common));
   }
 
   /** The cluster with the higher revision has all of the other's writes. */

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -42,7 +43,7 @@ record LostJournal(
                     || Phase.PREFLIGHT.name().equals(entry.facts().get("phase")));
   }
 
-  static LiveSide findLiveSide(MigrationOptions options, Backend backend)
+  static LiveSideProbe.Result findLiveSide(MigrationOptions options, Backend backend)
       throws InterruptedException {
     return new LiveSideProbe(
             backend.source(), backend.destination(), options.fence(), backend::shareHistory)
@@ -66,7 +67,8 @@ record LostJournal(
     if (runs && !alarmed && !destinationAnswers()) {
       return; // The usual start.
     }
-    LiveSide found = findLiveSide(options, backend);
+    LiveSideProbe.Result probed = findLiveSide(options, backend);
+    LiveSide found = probed.side();
     boolean continues =
         switch (found.finding()) {
           case CUTOVER_INTERRUPTED -> request == MigrationRequest.ABORT;
@@ -85,14 +87,16 @@ record LostJournal(
       if (found.finding() == LiveSide.Finding.CUTOVER_INTERRUPTED) {
         fenceDestination();
         if (!backend.destination().hasPlaceholders() && sourceHoldsLeases()) {
-          Journal.replace(directory.journalFile(), entries(LiveSide.Finding.ROLLED_BACK, alarmed));
+          Journal.replace(
+              directory.journalFile(),
+              entries(LiveSide.Finding.ROLLED_BACK, probed.equalAt(), alarmed));
           throw new LodestoneException(
                   "the source holds its leases, so a rollback had begun; it has all writes",
                   "finish the migration, which reopens the source and releases those leases")
               .remediedBy(MigrationRemedy.FINISH);
         }
       }
-      Journal.replace(directory.journalFile(), entries(found.finding(), alarmed));
+      Journal.replace(directory.journalFile(), entries(found.finding(), probed.equalAt(), alarmed));
     } else if (alarmed || showsCutover || (!runs && directory.entriesIfBegun().isEmpty())) {
       throw new LodestoneException(
               "no migration found in " + directory + "; " + found.summary(), found.hint())
@@ -129,7 +133,8 @@ record LostJournal(
   }
 
   /** The shortest history that leads to the clusters' state. */
-  private List<JournalEntry> entries(LiveSide.Finding finding, boolean sourceIsFenced) {
+  private List<JournalEntry> entries(
+      LiveSide.Finding finding, OptionalLong equalAt, boolean sourceIsFenced) {
     Instant now = scheduler.now();
     List<JournalEntry> entries = new ArrayList<>();
     entries.add(Journal.beginning(now, Long.toHexString(backend.source().id())));
@@ -137,8 +142,8 @@ record LostJournal(
     if (finding == LiveSide.Finding.CUTOVER_INTERRUPTED) {
       return entries;
     }
-    long common = Math.min(backend.source().revision(), backend.destination().revision());
-    entries.add(new JournalEntry(now, Event.FENCED, Map.of("revision", Long.toString(common))));
+    String revision = Long.toString(equalAt.orElseThrow());
+    entries.add(new JournalEntry(now, Event.FENCED, Map.of("revision", revision)));
     entries.add(new JournalEntry(now, Event.ENTERED, Map.of("phase", Phase.CUTOVER.name())));
     if (finding != LiveSide.Finding.CUT_OVER) {
       entries.add(new JournalEntry(now, Event.FENCING_DESTINATION, Map.of()));

@@ -121,7 +121,7 @@ public final class MigrationControl {
 
   public LiveSide findLiveSide() throws InterruptedException {
     try (Backend backend = backends.get()) {
-      return LostJournal.findLiveSide(options, backend);
+      return LostJournal.findLiveSide(options, backend).side();
     }
   }
 

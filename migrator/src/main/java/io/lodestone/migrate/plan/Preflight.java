@@ -198,7 +198,8 @@ public final class Preflight {
                 new RemoteCluster(destination, List.of()),
                 options.fence(),
                 new SharedHistory(source, destination)::reaches)
-            .inspect();
+            .inspect()
+            .side();
     boolean harmless =
         found.finding() == LiveSide.Finding.NOT_CUT_OVER
             || (found.finding() == LiveSide.Finding.UNKNOWN && !alarmed)
