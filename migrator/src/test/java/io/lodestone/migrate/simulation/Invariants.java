@@ -195,7 +195,8 @@ final class Invariants {
 
   /** After a failed rollback command, a client can arrive whose lease was released long ago. */
   void clientArrived(SimulatedEtcd side) {
-    if (side.isFenced() && lastKnownStage == Stage.RETURNED) {
+    if (side.isFenced()
+        && (lastKnownStage == Stage.RETURNED || lastKnownStage == Stage.ROLLED_BACK)) {
       exposedAt = world.simulation.nanoTime();
       exposure = "a client arrived at the fenced side";
     }

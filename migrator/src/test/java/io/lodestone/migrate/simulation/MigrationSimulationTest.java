@@ -40,6 +40,7 @@ final class MigrationSimulationTest {
   @CsvSource({
     "1016, a client that renews together with the guard after a stall",
     "11292, a write to the open source while a lost journal is rebuilt",
+    "19619, a finish while the rollback command has failed",
     "34280, a forced finish that was asked for before a rollback",
     "63131, a lost directory after a merge on a full disk",
     "77357, a lost directory after a killed merge"
