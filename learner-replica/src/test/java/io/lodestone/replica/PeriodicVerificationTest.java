@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,8 @@ final class PeriodicVerificationTest {
 
   @ParameterizedTest
   @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
+  @Tag("slow")
+  @Tag("ci")
   void aTrueCopyIsProvedAgainAndAgain(String minor) throws Exception {
     try (EtcdCluster source =
             EtcdCluster.of(EtcdRelease.of(minor), folder.resolve("source")).start();

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -26,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * how many members each side has, {@code lodestone.migrate.writers} how many write, each up to 250
  * times a second.
  */
+@Tag("slow")
+@Tag("ci")
 final class CutoverTimeTest {
   private static final Logger log = LoggerFactory.getLogger(CutoverTimeTest.class);
   private static final int CUTOVERS = Integer.getInteger("lodestone.migrate.cutovers", 2);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,8 @@ final class MigrationMetricsTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void aMoveIsToldFromItsBeginningToItsEnd() throws Exception {
     EtcdCluster source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start();
     try (Move move = new Move(source, EtcdRelease.of("3.5"), 1, folder);

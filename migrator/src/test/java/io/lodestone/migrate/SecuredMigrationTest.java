@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves between clusters that ask their clients for certificates. */
 @Tag("jdk")
+@Tag("slow")
+@Tag("ci")
 final class SecuredMigrationTest {
   @TempDir Path folder;
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -85,6 +86,8 @@ final class CommandsTest {
 
   /** Nothing is run: each value is read, or refused as wrong usage. */
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void anyValueOfAnyOptionIsReadOrRefused() {
     CommandLine program = Commands.all(new Lodestone(new Shutdown()));
     Converters.register(program, new PrintWriter(Writer.nullWriter()));

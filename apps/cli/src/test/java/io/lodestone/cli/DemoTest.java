@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("smoke")
 final class DemoTest {
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void whatWasDeletedAndWhatWasDestroyedComesBack() throws Exception {
     JsonNode report = Cli.report("demo");
     assertThat(report.path("equal").asBoolean()).isTrue();

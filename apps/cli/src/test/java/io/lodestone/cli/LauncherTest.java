@@ -38,6 +38,8 @@ final class LauncherTest {
 
   @ParameterizedTest
   @MethodSource("profiles")
+  @Tag("slow")
+  @Tag("ci")
   void theJvmAcceptsEachProfileWithoutAWarning(String profile) throws Exception {
     assertThat(flags("", profile)).contains("-XX:+UseSerialGC").doesNotContain("warning");
   }

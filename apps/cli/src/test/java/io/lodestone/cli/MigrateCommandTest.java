@@ -249,6 +249,8 @@ final class MigrateCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "late-seed: true\n"})
+  @Tag("slow")
+  @Tag("ci")
   void aStoreCanBeTheDestination(String when) throws Exception {
     Path data = folder.resolve("store");
     int port = FreePorts.take();

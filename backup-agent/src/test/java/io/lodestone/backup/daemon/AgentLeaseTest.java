@@ -12,10 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whose the lease is: etcd renews it for whoever asks. */
+@Tag("slow")
+@Tag("ci")
 final class AgentLeaseTest {
   private static final Duration LONGEST = Duration.ofSeconds(30);
 

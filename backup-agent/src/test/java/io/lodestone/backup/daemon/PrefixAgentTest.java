@@ -13,10 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent that backs up two tenants of one cluster, by their own users, into one repository. */
+@Tag("slow")
+@Tag("ci")
 final class PrefixAgentTest {
   private static final String EVERY_SECOND = "'* * * * * ?'";
   private static final String EVERY_FIVE = "'0/5 * * * * ?'";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -97,6 +98,9 @@ final class RedactedAddressesTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
+  @Tag("jdk")
   void anAddressIsFoundAtTheEndOfAVeryLongWord() {
     String word = "x".repeat(1 << 20);
 

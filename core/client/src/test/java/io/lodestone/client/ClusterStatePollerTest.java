@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,8 @@ class ClusterStatePollerTest {
   @EnumSource(
       value = ErrorCode.class,
       names = {"TOO_MANY_REQUESTS", "TIMEOUT", "CORRUPT"})
+  @Tag("slow")
+  @Tag("ci")
   void changesOfUsersAreSeenAfterARefusalThatPasses(ErrorCode refusal) {
     member.refuse(refusal);
     int before = member.refused();

@@ -15,12 +15,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members of stock etcd: two are one side, of which the first never answers. */
 @Timeout(60)
+@Tag("slow")
+@Tag("ci")
 final class MemberHashesTest {
   private static final Duration SOON = Duration.ofMillis(200);
 

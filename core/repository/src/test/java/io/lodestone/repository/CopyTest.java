@@ -31,6 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,8 @@ final class CopyTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void itFollowsALogThatIsCompactedBetweenTheRuns() throws Exception {
     for (int split = firstEnd(); split < ITEMS.size(); split += 5) {
       ObjectStore from = written(ITEMS.subList(0, split));

@@ -34,6 +34,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,9 @@ final class EncryptionTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
+  @Tag("jdk")
   void everythingWorksAsInTheClear(Running running) throws Exception {
     checkAll(new FileObjectStore(folder.resolve("files")));
     try (ObjectStore bucket = running.freshS3()) {

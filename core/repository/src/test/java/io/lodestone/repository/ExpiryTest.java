@@ -58,6 +58,8 @@ final class ExpiryTest {
   private final ObjectStore whole = new MemoryObjectStore();
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void everyPromisedPointCanBeRestoredAfterEveryCrash() throws Exception {
     LongHistory life = new LongHistory(1);
     live(life, 12);

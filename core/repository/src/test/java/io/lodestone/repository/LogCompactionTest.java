@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -179,6 +180,8 @@ final class LogCompactionTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  @Tag("ci")
   void twoAtOnceLoseNothingWhateverOneHasReadBeforeTheOtherComes(boolean higherComes)
       throws Exception {
     ObjectStore start = written();
@@ -233,6 +236,8 @@ final class LogCompactionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
+  @Tag("slow")
+  @Tag("ci")
   void aReaderUnderWayGoesOnWhereItWas(int objectsAhead) throws Exception {
     for (int items = 1; items < ITEMS.size(); items += 7) {
       ObjectStore store = written();

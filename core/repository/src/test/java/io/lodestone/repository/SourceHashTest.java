@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,8 @@ final class SourceHashTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void itIsFoundAgainHoweverMuchWasCompactedSince() throws Exception {
     for (int seed = 0; seed < 8; seed++) {
       for (long revision : new long[] {30, 47, 90}) {

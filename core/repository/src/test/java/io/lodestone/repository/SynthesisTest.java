@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,8 @@ final class SynthesisTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void filesAndBucketsAlike(Running running) throws Exception {
     checkSynthesis(new FileObjectStore(folder.resolve("files")), 3);
     try (ObjectStore bucket = running.freshS3()) {

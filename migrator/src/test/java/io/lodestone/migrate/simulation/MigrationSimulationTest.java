@@ -7,6 +7,7 @@ import io.lodestone.testkit.simulation.Seeds;
 import io.lodestone.testkit.simulation.Simulation;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,8 @@ final class MigrationSimulationTest {
   @RegisterExtension static final QuietLog QUIET = new QuietLog();
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void keepsInvariants() {
     run(SEEDS, new MigrationScenario());
   }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,8 @@ final class CertificateCheckTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void passesAndNamesCertificateOfPublicCa() throws Exception {
     keep("/api", CertificateAuthority.named("public", folder).issueRsa("api"));
     assertThat(check().result()).isEqualTo(RehearsalCheck.Result.PASSED);

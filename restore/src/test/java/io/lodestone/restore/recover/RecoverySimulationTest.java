@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.testkit.simulation.Seeds;
 import io.lodestone.testkit.simulation.Simulation;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,8 @@ final class RecoverySimulationTest {
   private static final int SEEDS = Integer.getInteger("lodestone.simulation.seeds", 1_000);
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void keepsInvariants() {
     RecoveryScenario scenario = new RecoveryScenario();
     Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS : 1, scenario);
@@ -26,6 +29,8 @@ final class RecoverySimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void keepsInvariantsWithAutomaticRepairs() {
     RepairScenario scenario = new RepairScenario();
     Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS / 2 : 1, scenario);

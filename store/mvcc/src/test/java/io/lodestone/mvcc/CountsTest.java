@@ -19,6 +19,7 @@ import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
  * How many keys a range has, where it has thousands, some with more revisions than are stepped
  * over, and some that differ in a zero byte only.
  */
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 final class CountsTest {
   private static final int KEYS = 6000;
   private static final int CHANGES = 12_000;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random changes in batches of random size to the engine and to {@link ModelStore}: the rows, the
  * past, and the hashes must be the same, across compactions and restarts.
  */
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 final class ModelTest {
   private static final int BATCHES = 400;
 

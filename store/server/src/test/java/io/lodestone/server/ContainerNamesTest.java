@@ -24,10 +24,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose hosts are called as docker compose calls them. */
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 final class ContainerNamesTest {
   @TempDir Path folder;
 

@@ -23,12 +23,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients and the one who looks after the server are told while its disk is full. */
 @Timeout(90)
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 final class FullDiskTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final ByteString KEY = ByteString.copyFromUtf8("k");

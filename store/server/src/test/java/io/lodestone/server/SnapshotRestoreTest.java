@@ -8,11 +8,15 @@ import io.lodestone.sandbox.ProgramRunner;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A snapshot of ours becomes a member of stock etcd that holds the same. */
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 final class SnapshotRestoreTest {
   static List<EtcdRelease> releases() {
     return EtcdRelease.installed();

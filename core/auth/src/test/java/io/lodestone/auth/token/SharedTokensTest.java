@@ -20,11 +20,15 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stock etcd and we know each other's signed tokens. */
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 class SharedTokensTest {
   @TempDir Path folder;
 

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,8 @@ final class OverloadedStoreTest {
 
   @ParameterizedTest
   @ValueSource(ints = {503, 429})
+  @Tag("slow")
+  @Tag("ci")
   void namesStatusOfProxyPage(int answered) {
     status = answered;
     String address = "minio://127.0.0.1:" + server.getAddress().getPort() + "/bucket?tls=false";

@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,8 @@ final class VersionedKeysTest {
 
   @ParameterizedTest
   @CsvSource({"1, 300, 1", "2, 300, 150", "3, 60000, 100"})
+  @Tag("slow")
+  @Tag("ci")
   void everyLevelAtEveryRevisionIsWhatItWas(long seed, int revisions, long firstRevision)
       throws IOException {
     Random random = new Random(seed);

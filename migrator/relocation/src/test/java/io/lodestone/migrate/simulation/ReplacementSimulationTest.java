@@ -1,6 +1,7 @@
 package io.lodestone.migrate.simulation;
 
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -13,6 +14,8 @@ final class ReplacementSimulationTest {
   @RegisterExtension static final QuietLog QUIET = new QuietLog();
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void keepsInvariants() {
     MigrationSimulationTest.run(MigrationSimulationTest.SEEDS / 5, new ReplacementScenario());
   }

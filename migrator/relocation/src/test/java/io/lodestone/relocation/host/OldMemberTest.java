@@ -14,9 +14,13 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 final class OldMemberTest {
   @TempDir Path root;
   private CertificateAuthority ca;

@@ -10,10 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of etcd's documentation, with the real curl. */
+@Tag("slow")
+@Tag("ci")
 final class CurlTest {
   private static final List<List<String>> COMMANDS =
       List.of(

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,8 @@ final class TcpGatewayTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void aMemberThatDiesIsPassedOverAndTakenAgainWhenItIsBack() throws Exception {
     EtcdMember dead = cluster.member(0);
     dead.kill();

@@ -11,10 +11,14 @@ import io.lodestone.testkit.CertificateAuthority.Identity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members that speak TLS with each other. */
+@Tag("slow")
+@Tag("ci")
+@Tag("jdk")
 final class PeerCertificatesTest {
   private static final EtcdRelease RELEASE = EtcdRelease.newest().orElseThrow();
   private static final int MEMBERS = 3;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SlowClientTest {
@@ -61,6 +62,9 @@ class SlowClientTest {
 
   /** Far more than all buffers on the way hold. */
   @Test
+  @Tag("slow")
+  @Tag("ci")
+  @Tag("jdk")
   void whoReadsLateMissesNothingAndNobodyElseWaits() {
     try (WatchedServer slow = new WatchedServer(channel);
         WatchedServer quick = new WatchedServer(channel)) {
