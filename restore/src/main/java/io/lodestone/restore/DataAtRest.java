@@ -37,12 +37,23 @@ final class DataAtRest extends RestoreSource {
       throw new InvalidConfigException(
           name + " has no timestamps for its revisions", "choose a revision, or omit the point");
     }
-    RevisionStream all = source.get().openAtBase(Reason.INITIAL);
+    RevisionSource data = source.get();
+    RevisionStream all = data.openAtBase(Reason.INITIAL);
     OptionalLong until = point.revision();
     return new OpenedSource(
         until.isPresent() ? new RevisionLimitStream(all, until.getAsLong()) : all,
         listener,
-        () -> {});
+        new OpenedSource.Owner() {
+          @Override
+          public void verify() throws IOException {
+            if (data instanceof SnapshotFileSource file) {
+              file.verify();
+            }
+          }
+
+          @Override
+          public void close() {}
+        });
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.lodestone.restore;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.auth.Bcrypt;
@@ -13,6 +14,7 @@ import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.V2Note;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.restore.users.RootPasswordSink;
+import io.lodestone.revisions.BrokenStreamException;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
@@ -116,7 +118,13 @@ public final class FullRestore {
               .map(one -> one.startRevision() - one.revision())
               .orElseGet(() -> bump.revisions(leftOut));
       StoreImportOptions rules = new StoreImportOptions(leases, skipped);
-      TransferReport transfer = write(state, folders, rules, reportedMembers(source));
+      TransferReport transfer;
+      try {
+        transfer = write(state, folders, rules, reportedMembers(source));
+      } catch (CorruptDataException | BrokenStreamException e) {
+        source.verify(); // A damaged row can fail before the checksum, whose error names the file.
+        throw e;
+      }
       folders.keep();
       warnOfImportedSnapshots(transfer);
       source.history().ifPresent(this::reportV2Keys);

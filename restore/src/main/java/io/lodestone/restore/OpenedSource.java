@@ -34,7 +34,7 @@ final class OpenedSource implements RevisionStream {
   private long rows;
   private boolean closed;
 
-  /** What the stream is read from. Only a repository does more than close. */
+  /** What the stream is read from. Only a repository does much more than close. */
   @FunctionalInterface
   interface Owner {
     void close();
@@ -50,6 +50,8 @@ final class OpenedSource implements RevisionStream {
     default Optional<LaterLog> laterLog(Consumer<String> warnings) {
       return Optional.empty();
     }
+
+    default void verify() throws IOException {}
 
     default void reportBytes() {}
 
@@ -82,6 +84,11 @@ final class OpenedSource implements RevisionStream {
   /** Returns the point's lineage, if the source is a repository. */
   Optional<RepositorySource> history() {
     return owner.history();
+  }
+
+  /** Fails if the source is a snapshot that does not match its checksum. */
+  void verify() throws IOException {
+    owner.verify();
   }
 
   void recordStart(ClusterStart start) {

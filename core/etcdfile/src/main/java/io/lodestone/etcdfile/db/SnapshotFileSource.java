@@ -6,6 +6,7 @@ import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
@@ -63,6 +64,18 @@ public final class SnapshotFileSource implements RevisionSource {
     return new SnapshotFileSource(path, shown, verified, first);
   }
 
+  /**
+   * Reads the whole file, and fails unless it matches its trailer. Does nothing if this source is
+   * not {@link #verified}.
+   */
+  public void verify() throws IOException {
+    if (verified) {
+      try (EtcdDatabase database = EtcdDatabase.open(path, name)) {
+        database.file().verifyTrailer();
+      }
+    }
+  }
+
   /** Returns {@link EtcdDatabase#voters}. */
   public List<Long> voters() throws IOException {
     try (EtcdDatabase database = EtcdDatabase.open(path, name)) {
@@ -115,8 +128,9 @@ public final class SnapshotFileSource implements RevisionSource {
   }
 
   /**
-   * Reads a snapshot file as a base while another thread checks its trailing hash. The stream ends
-   * only when the hash is right, so a sink never commits a damaged file.
+   * Reads a snapshot file as a base while another thread checks its trailing hash. The base is
+   * complete only when the hash is right, so a sink never commits a damaged file, even if its
+   * reader stops there.
    */
   private static final class VerifiedStream implements RevisionStream {
     private final RevisionStream stream;
@@ -141,7 +155,8 @@ public final class SnapshotFileSource implements RevisionSource {
     @Override
     public Optional<StreamItem> poll(Duration maxWait) throws IOException, InterruptedException {
       Optional<StreamItem> item = stream.poll(maxWait);
-      if (verified.isCompletedExceptionally() || item.filter(End.class::isInstance).isPresent()) {
+      if (verified.isCompletedExceptionally()
+          || item.filter(Complete.class::isInstance).isPresent()) {
         awaitVerified();
       }
       return item;
