@@ -74,6 +74,8 @@
     <!-- Only the program has a bill of materials. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <lint>all,-processing,-serial,-classfile,-options</lint>
+    <!-- A regular expression for the paths that Error Prone and NullAway check. -->
+    <lint.files>.*</lint.files>
 
     <aws.version>2.59.7</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -592,7 +594,7 @@
         </property>
       </activation>
       <properties>
-        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:DefaultLocale:ERROR -XepExcludedPaths:.*/target/generated-.* -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:DefaultLocale:ERROR -XepExcludedPaths:.*/target/generated-.*|(?!${lint.files}$).* -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
       </properties>
       <build>
         <plugins>
