@@ -12,7 +12,10 @@
   <section class="card" aria-labelledby="step-1">
     <h2 id="step-1"><span class="step">1</span> Choose a point in time</h2>
     <div class="padded stack">
-      <p><b>Revision ${Formats.number(page.revision())}</b>${page.laterRevisions() <= 0 ? ", the newest in the backup." : ", which leaves out " + Formats.count(page.laterRevisions(), "later revision") + "."} Use the slider to pick another. You can <a href="${frame.to("keys").with("at", page.revision()).href()}">browse its keys</a> or see <a href="${frame.to("changes").with("at", page.revision()).href()}">what has changed since</a>.</p>
+      <p><b>Revision ${Formats.number(page.revision())}</b>${page.laterRevisions() <= 0 ? (page.laterLineages().isPresent() ? ", the last of its lineage." : ", the newest in the backup.") : ", which leaves out " + Formats.count(page.laterRevisions(), "later revision") + "."} Use the slider to pick another. You can <a href="${frame.to("keys").with("at", page.revision()).href()}">browse its keys</a> or see <a href="${frame.to("changes").with("at", page.revision()).href()}">what has changed since</a>.</p>
+      @if(page.laterLineages().isPresent() && page.target() != Target.KEYS)
+        <p class="notice warning">${Formats.sentence(page.laterLineages().get())}</p>
+      @endif
       <p class="muted">The restore reads ${Formats.bytes((double) page.bytes())}: the base taken at ${Formats.shortTime(page.baseAt(), frame.now())} and the changes after it.${page.estimatedSeconds().isPresent() ? " Based on the last drill, that takes about " + Formats.seconds(Math.max(1, page.estimatedSeconds().getAsDouble())) + "." : ""}</p>
     </div>
   </section>

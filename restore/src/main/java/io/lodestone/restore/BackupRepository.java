@@ -7,6 +7,7 @@ import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.DownloadCache;
 import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.OptionalWrites;
@@ -164,6 +165,17 @@ public final class BackupRepository extends RestoreSource {
     }
   }
 
+  /**
+   * Returns a warning if the backup continues in later lineages, for a caller that has other
+   * processes restore a whole cluster from the point.
+   */
+  public Optional<String> laterLineages(BackupPoint point, Consumer<String> warnings)
+      throws IOException {
+    try (Repository repository = open(openStore(), warnings)) {
+      return LaterLineages.warning(repository, point.lineage());
+    }
+  }
+
   private BackupPoint locate(Repository repository, RecoveryTarget point) throws IOException {
     RepositorySource history = resolve(repository, point);
     return new BackupPoint(
@@ -192,6 +204,7 @@ public final class BackupRepository extends RestoreSource {
               .anyMatch(
                   range -> range.firstRevision() <= revision && revision <= range.lastRevision());
       Optional<DrillProof> proof = repository.lastProof(history.lineage());
+      LaterLineages.warning(repository, history.lineage()).ifPresent(listener::lineageReplaced);
       return new RestorePreview(
           revision, Optional.of(new RestorePreview.Backup(reads, intact, verdict, proof)));
     }
@@ -245,7 +258,7 @@ public final class BackupRepository extends RestoreSource {
       BackupPoint found = new BackupPoint(history.lineage(), revision, tail);
       Runnable bytes = listener.wantsBytes() ? byteReporter(history, reads, listener) : () -> {};
       RevisionStream stream = atPoint(() -> history.openAtBase(Reason.INITIAL));
-      return new OpenedSource(stream, listener, new Opened(repository, found, bytes, cache));
+      return new OpenedSource(stream, listener, new Opened(repository, view, found, bytes, cache));
     } catch (IOException | RuntimeException e) {
       repository.close();
       throw e;
@@ -357,16 +370,19 @@ public final class BackupRepository extends RestoreSource {
 
   private final class Opened implements OpenedSource.Owner {
     private final Repository repository;
+    private final Repository cachedView;
     private final BackupPoint point;
     private final Runnable byteReporter;
     private final Optional<DownloadCache> cache;
 
     Opened(
         Repository repository,
+        Repository cachedView,
         BackupPoint point,
         Runnable byteReporter,
         Optional<DownloadCache> cache) {
       this.repository = repository;
+      this.cachedView = cachedView;
       this.point = point;
       this.byteReporter = byteReporter;
       this.cache = cache;
@@ -417,6 +433,12 @@ public final class BackupRepository extends RestoreSource {
                   repository.source(point.lineage()).readingAhead(objectsAhead),
                   point.revision(),
                   warnings));
+    }
+
+    /** Without recording, the process that has chosen the point has warned already. */
+    @Override
+    public Optional<String> laterLineages() {
+      return recording ? LaterLineages.warning(cachedView, point.lineage()) : Optional.empty();
     }
 
     @Override

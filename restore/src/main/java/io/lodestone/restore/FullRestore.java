@@ -110,6 +110,7 @@ public final class FullRestore {
       if (bump.isAuto() && source.point().isEmpty()) {
         throw laterRevisionsUnknown();
       }
+      source.laterLineages().ifPresent(restore.listener()::lineageReplaced);
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
       Optional<ClusterStart> start = chooseStart(source);

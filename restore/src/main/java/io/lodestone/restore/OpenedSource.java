@@ -51,6 +51,10 @@ final class OpenedSource implements RevisionStream {
       return Optional.empty();
     }
 
+    default Optional<String> laterLineages() {
+      return Optional.empty();
+    }
+
     default void verify() throws IOException {}
 
     default void reportBytes() {}
@@ -105,6 +109,11 @@ final class OpenedSource implements RevisionStream {
   /** Returns what the source has after the point, if it is a repository and has anything. */
   Optional<LaterLog> laterLog() {
     return owner.laterLog(listener::warning);
+  }
+
+  /** Returns a warning if the source is a repository that continues in later lineages. */
+  Optional<String> laterLineages() {
+    return owner.laterLineages();
   }
 
   /** Records in a repository that a new cluster continues from this point. */

@@ -21,6 +21,11 @@ public interface RestoreListener {
         .log("the restore needs attention");
   }
 
+  /** Reports, before {@link #opened}, that the backup may continue in later lineages. */
+  default void lineageReplaced(String explanation) {
+    warning(explanation);
+  }
+
   /**
    * Reports that the source is open, and nothing is written yet.
    *

@@ -100,6 +100,28 @@ final class SecondRestoreTest {
   }
 
   @Test
+  @Tag("ci")
+  void warnsOfWritesInLaterLineage() throws Exception {
+    String later = "up to revision " + restoreAndRun();
+    String repository = "--repository=" + source.repository;
+    String at = "--at=" + point;
+
+    assertThat(messagesOf("restore", repository, "--output-file=" + folder.resolve("newest.db")))
+        .contains("the newest in the backup")
+        .doesNotContain("was replaced");
+    assertThat(messagesOf("restore", "plan", repository, at)).contains("was replaced", later);
+    assertThat(messagesOf("restore", repository, at, "--output-file=" + folder.resolve("old.db")))
+        .contains("was replaced", later, "add --bump-revision auto")
+        .doesNotContain("the newest in the backup");
+    BackupPoint located = backup().locate(RecoveryTarget.of(point), warning -> {});
+    assertThat(backup().laterLineages(located, warning -> {})).get().asString().contains(later);
+  }
+
+  private static String messagesOf(String... arguments) {
+    return Cli.run(arguments).succeeded().err();
+  }
+
+  @Test
   void promotesStandbyAboveLineageThatItDoesNotFollow() throws Exception {
     try (RunningStandby standby = new RunningStandby(source.standby(), folder.resolve("standby"))) {
       standby.awaitRevision(point);

@@ -149,6 +149,9 @@ final class BackupLossTest {
             .doesNotContain("--at");
         assertThat(api.json("/clusters/prod/restore?at=" + before).path("lineage").asText())
             .endsWith("-1");
+        assertThat(api.get("/clusters/prod/restore?target=etcd&at=" + before).body())
+            .contains("the last of its lineage", "was replaced after this point")
+            .doesNotContain("the newest in the backup");
         assertThat(api.get("/clusters/prod/keys?at=" + before).body())
             .contains("precious")
             .containsPattern("lineage=\\w+-1");

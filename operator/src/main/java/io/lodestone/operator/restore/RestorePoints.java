@@ -73,6 +73,9 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
     BackupRepository source = source(settings);
     boolean records = spec.keys().isEmpty() && !spec.planOnly();
     BackupPoint found = locate(source, records, warnings::add);
+    if (spec.keys().isEmpty()) {
+      source.laterLineages(found, warnings::add).ifPresent(warnings::add);
+    }
     String time = ResourceStatus.time(source.timeOf(found, warnings::add));
     Optional<Long> bump =
         records && spec.volumes().filter(EtcdRestoreSpec.IntoVolumes::bumpRevision).isPresent()

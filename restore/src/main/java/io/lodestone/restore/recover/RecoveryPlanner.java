@@ -242,6 +242,9 @@ final class RecoveryPlanner {
         && request.target().before().isEmpty()) {
       reportNewerSurvivor(old.withoutRecovered(overview, false), point);
     }
+    if (surveyor.undoes().isEmpty()) {
+      source.laterLineages(point).ifPresent(listener::lineageReplaced);
+    }
     if (source.omitsV2Keys(point)) {
       listener.warning(V2Note.NOT_RESTORED);
     }

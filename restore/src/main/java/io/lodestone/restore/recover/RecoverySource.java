@@ -146,6 +146,11 @@ public abstract class RecoverySource implements AutoCloseable {
     return false;
   }
 
+  /** Returns a warning if the backup continues in later lineages than that of a point. */
+  Optional<String> laterLineages(RecoveryPlan.Point point) throws IOException {
+    return Optional.empty();
+  }
+
   /** The moments that a person may choose from; none if there is no choice. */
   List<RecoveryMoment> moments() throws IOException, InterruptedException {
     return List.of();

@@ -7,6 +7,7 @@ import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.client.HostLookup;
 import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageResolver;
@@ -190,6 +191,11 @@ final class RepositoryRecoverySource extends RecoverySource {
   @Override
   boolean omitsV2Keys(RecoveryPlan.Point point) throws IOException {
     return V2Note.read(repository().source(lineageOf(point)).notes()).hasKeys();
+  }
+
+  @Override
+  Optional<String> laterLineages(RecoveryPlan.Point point) throws IOException {
+    return LaterLineages.warning(repository(), lineageOf(point));
   }
 
   @Override

@@ -129,14 +129,21 @@ public final class RestoreCommand implements Callable<Integer> {
   /** Shows the bytes read of a repository, with the remaining time, and the rows of all else. */
   private final class Display extends RestoreDisplay {
     private volatile boolean ofRepository;
+    private boolean replaced;
 
     Display() {
       super(command);
     }
 
     @Override
+    public void lineageReplaced(String explanation) {
+      replaced = true;
+      warning(explanation);
+    }
+
+    @Override
     public void opened(Optional<BackupPoint> point) {
-      point.ifPresent(found -> found.tail().ifPresent(tail -> announce(found, tail)));
+      point.ifPresent(found -> found.tail().ifPresent(tail -> announce(found, tail, replaced)));
       ofRepository = point.isPresent();
       if (ofRepository) {
         beginBar("restored", " MiB", 1 << 20);
@@ -174,11 +181,13 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /** Says what the restore leaves out, before it writes. */
-  private void announce(BackupPoint point, LogTail tail) {
+  private void announce(BackupPoint point, LogTail tail, boolean replaced) {
     long leftOut = point.leftOutRevisions();
     String later =
         leftOut == 0
-            ? ", the newest in the backup, as of " + Quantities.timeAndAge(tail.at(), Instant.now())
+            ? (replaced ? ", the last of its lineage" : ", the newest in the backup")
+                + ", as of "
+                + Quantities.timeAndAge(tail.at(), Instant.now())
             : "; leaving out "
                 + Quantities.count(leftOut, "later revision")
                 + ", up to "
@@ -187,7 +196,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 + Quantities.time(tail.at());
     PrintWriter err = command.commandLine().getErr();
     err.println("restoring revision " + point.revision() + later + "; any later changes are lost");
-    if (leftOut > 0 && target.bump().revisions(leftOut) == 0) {
+    if ((leftOut > 0 || replaced) && target.bump().revisions(leftOut) == 0) {
       err.println(
           "hint:  if clients that saw the later revisions are still running, such as"
               + " Kubernetes API servers, add --bump-revision auto");

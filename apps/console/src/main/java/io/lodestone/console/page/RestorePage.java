@@ -8,6 +8,7 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.ShellCommand;
+import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.RestorePlan;
@@ -25,6 +26,7 @@ import java.util.OptionalDouble;
  * @param bytes what will be read from the repository
  * @param estimatedSeconds by the speed of the last drill
  * @param laterRevisions the revisions of the backup after the moment, which the restore leaves out
+ * @param laterLineages a warning if the backup continues in other lineages, which are not counted
  * @param recovery the plan of {@code lodestone recover}, for that target only
  * @param command empty for single keys, which the console brings back itself
  */
@@ -37,6 +39,7 @@ public record RestorePage(
     long bytes,
     OptionalDouble estimatedSeconds,
     long laterRevisions,
+    Optional<String> laterLineages,
     Target target,
     String initialCluster,
     String path,
@@ -107,6 +110,7 @@ public record RestorePage(
             .map(proof -> proof.secondsFor(plan.bytes()))
             .orElse(OptionalDouble.empty()),
         newest.revision() - plan.revision(),
+        LaterLineages.warning(cluster.repository(), moment.lineage()),
         target,
         members,
         path,

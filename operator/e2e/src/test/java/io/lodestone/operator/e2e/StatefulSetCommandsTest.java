@@ -73,7 +73,9 @@ final class StatefulSetCommandsTest {
     scenario.release().loseVolume(0);
     here.awaitReason(BackupResource.class, "etcd", "DataLost");
     assertThat(scenario.laptop().run("status").exitCode()).isEqualTo(3);
-    scenario.laptop().run("recover", "--at=before the last loss", "--yes").report();
+    Laptop.Result recovery = scenario.laptop().run("recover", "--at=before the last loss", "--yes");
+    recovery.report();
+    assertThat(recovery.err()).contains("was replaced after this point");
     here.awaitReason(BackupResource.class, "etcd", "Intact");
     assertThat(scenario.release().keys(SteadyWriter.PREFIX)).isEqualTo(keys);
 

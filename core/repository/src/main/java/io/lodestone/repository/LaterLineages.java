@@ -1,0 +1,61 @@
+package io.lodestone.repository;
+
+import io.lodestone.api.FailureText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Describes what a restore leaves out if its lineage has been replaced, as by a recovery, a repair
+ * or a migration. A restore counts revisions and compares lease holders only within one lineage.
+ */
+@NullMarked
+public final class LaterLineages {
+  private LaterLineages() {}
+
+  /**
+   * Returns the warning for a restore of a whole cluster from {@code restored}; empty if that
+   * lineage is still in use. A failure to read the others becomes a warning too, since the restore
+   * does not need them.
+   */
+  public static Optional<String> warning(Repository repository, Lineage restored) {
+    List<String> ends;
+    try {
+      ends = endsOfSuccessors(repository, restored);
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      return Optional.of("cannot tell whether the backup has later lineages: " + FailureText.of(e));
+    }
+    return ends.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster was replaced after this point, and its backup continues in "
+                + String.join(" and ", ends)
+                + ". Those writes are left out too, but are not counted, and locks may have"
+                + " changed their holder in them");
+  }
+
+  private static List<String> endsOfSuccessors(Repository repository, Lineage restored)
+      throws IOException {
+    if (repository.lineages().size() <= 1) {
+      return List.of();
+    }
+    List<Lineage> inUse = repository.successions().inUse(restored);
+    if (inUse.contains(restored)) {
+      return List.of();
+    }
+    List<String> ends = new ArrayList<>();
+    for (Lineage later : inUse) {
+      ends.add("lineage " + later + repository.tail(later).map(LaterLineages::upTo).orElse(""));
+    }
+    return ends;
+  }
+
+  private static String upTo(LogTail tail) {
+    return " up to revision " + tail.revision() + " at " + Quantities.time(tail.at());
+  }
+}
