@@ -56,12 +56,12 @@ public record EtcdRelease(String version, Path bin) {
   }
 
   /**
-   * The release of one minor version, for example {@code 3.5}; instead of 3.5, the release that
-   * {@code $LODESTONE_ETCD} names.
+   * The release of one minor version, for example {@code 3.5}; instead of 3.5 or one of its patch
+   * releases, the release that {@code $LODESTONE_ETCD} names.
    */
   public static EtcdRelease of(String minor) {
     String standIn = System.getenv(STAND_IN_VARIABLE);
-    String wanted = standIn != null && minor.equals(USUAL) ? standIn : minor;
+    String wanted = standIn != null && minor.startsWith(USUAL) ? standIn : minor;
     return find(wanted)
         .orElseThrow(
             () ->
