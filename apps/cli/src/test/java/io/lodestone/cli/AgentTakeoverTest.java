@@ -138,15 +138,7 @@ final class AgentTakeoverTest {
   void aSighupDuringTheStartDoesNotEndTheAgent() throws Exception {
     try (EtcdCluster source =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start()) {
-      List<String> command =
-          JavaProgram.command(
-              Lodestone.class,
-              List.of("-verbose:class"),
-              "backup",
-              "agent",
-              "--config",
-              settings(source).toString());
-      try (ChildProcess agent = ChildProcess.start(command, Map.of(), folder.resolve("log"))) {
+      try (ChildProcess agent = startAgent(settings(source), "-verbose:class")) {
         // The parser of arguments is loaded well before the command runs.
         await()
             .pollInterval(Duration.ofMillis(5))
@@ -210,8 +202,14 @@ final class AgentTakeoverTest {
   }
 
   private ChildProcess startAgent(Path settings) throws IOException {
+    return startAgent(settings, "-Xmx128m");
+  }
+
+  private ChildProcess startAgent(Path settings, String javaOption) throws IOException {
     Path log = Files.createTempFile(folder, "agent-", ".log");
-    ChildProcess agent = Cli.start(log, "backup", "agent", "--config", settings.toString());
+    String[] arguments = {"backup", "agent", "--config", settings.toString()};
+    List<String> command = JavaProgram.command(Lodestone.class, List.of(javaOption), arguments);
+    ChildProcess agent = ChildProcess.start(Cli.acceptingSighup(command), Map.of(), log);
     agents.add(agent);
     return agent;
   }

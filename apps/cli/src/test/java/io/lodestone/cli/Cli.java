@@ -82,4 +82,9 @@ public final class Cli {
         JavaProgram.command(Lodestone.class, List.of("-Xmx128m", "-Xshare:auto"), arguments);
     return ChildProcess.start(command, environment, log);
   }
+
+  /** Lets SIGHUP reach {@code command}, which would inherit an ignored signal under nohup. */
+  static List<String> acceptingSighup(List<String> command) {
+    return Stream.concat(Stream.of("env", "--default-signal=HUP"), command.stream()).toList();
+  }
 }

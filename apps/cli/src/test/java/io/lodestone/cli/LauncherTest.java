@@ -100,9 +100,7 @@ final class LauncherTest {
   void reportsAgentThatSighupEndsWhileJavaStarts() throws Exception {
     Path paused = folder.resolve("paused");
     String pause = "-XX:+UnlockDiagnosticVMOptions -XX:+PauseAtStartup -XX:PauseAtStartupFile=";
-    // Tests that run under nohup would pass on an ignored SIGHUP.
-    List<String> command =
-        List.of("env", "--default-signal=HUP", launcher.toString(), "backup", "agent");
+    List<String> command = Cli.acceptingSighup(List.of(launcher.toString(), "backup", "agent"));
     try (ChildProcess agent =
         ChildProcess.start(
             command, Map.of("LODESTONE_JAVA_OPTS", pause + paused), folder.resolve("log"))) {

@@ -136,6 +136,7 @@ final class MigrateSignalsTest {
                 folder.resolve("migration"));
     line.addAll(
         JavaProgram.command(Lodestone.class, List.of("-Xmx128m"), Cli.words(migrate, options)));
-    return ChildProcess.start(line, Map.of(), folder.resolve(command + ".log"));
+    Path log = folder.resolve(command + ".log");
+    return ChildProcess.start(Cli.acceptingSighup(line), Map.of(), log);
   }
 }

@@ -48,7 +48,9 @@ final class OperatedProcess implements AutoCloseable {
     outputBeforeStart = Files.exists(log) ? Files.readString(log).length() : 0;
     process =
         ChildProcess.start(
-            JavaProgram.command(Lodestone.class, javaOptions, arguments.toArray(String[]::new)),
+            Cli.acceptingSighup(
+                JavaProgram.command(
+                    Lodestone.class, javaOptions, arguments.toArray(String[]::new))),
             clocks.isPresent() ? clocks.get().environment(name) : Map.of(),
             log);
   }
