@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @EnabledIf("io.lodestone.cli.SystemdMachine#isPossible")
-@EnabledIfSystemProperty(named = "lodestone.recover.kills", matches = ".*")
 final class RecoverBareMachineTest {
   private static final String FLAGS =
       " --listen-client-urls https://127.0.0.1:2379 --advertise-client-urls https://127.0.0.1:2379 --client-cert-auth"
@@ -158,9 +156,13 @@ final class RecoverBareMachineTest {
       machine.write(server + "/cred/passwd", "kept");
       machine.write("/etc/passwd-in-data", "kept");
       machine.write(server + "/db/etcd/name", "host-1");
+      // As a pod, RKE2's etcd is no child of the server. A child would count as a wrapped member.
       machine.program(
           "rke2",
-          "grep -f /etc/passwd-in-data %s/cred/passwd || exit 1\netcd --name host-1 --data-dir %1$s/db/etcd%s &\necho $! >/var/lib/own/pid; wait"
+          """
+          grep -f /etc/passwd-in-data %s/cred/passwd || exit 1
+          (etcd --name host-1 --data-dir %1$s/db/etcd%s & echo $! >/var/lib/own/pid)
+          while kill -0 $(cat /var/lib/own/pid); do sleep 0.2; done"""
               .formatted(server, FLAGS.formatted(ca, client)));
       machine.program(
           "rke2-killall.sh",
