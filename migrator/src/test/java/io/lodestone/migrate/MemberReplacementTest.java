@@ -54,18 +54,21 @@ final class MemberReplacementTest {
   }
 
   static Stream<Arguments> successiveReleases() {
-    List<String> minors = EtcdRelease.testedMinors();
-    return IntStream.range(1, minors.size())
-        .mapToObj(i -> Arguments.of(minors.get(i - 1), minors.get(i)));
+    return IntStream.rangeClosed(4, 6)
+        .mapToObj(minor -> List.of("3." + minor, "3." + (minor + 1)))
+        .filter(EtcdRelease.testedMinors()::containsAll)
+        .map(pair -> Arguments.of(pair.get(0), pair.get(1)));
   }
 
   @ParameterizedTest
   @MethodSource("successiveReleases")
   void threeMembersOfOneReleaseAreReplacedByThreeOfTheNext(String from, String to)
       throws Exception {
-    try (EtcdCluster source =
-            EtcdCluster.of(EtcdRelease.of(from), folder.resolve("old")).members(3).start();
-        JoiningMembers joining = new JoiningMembers(EtcdRelease.of(to), 3, folder.resolve("new"));
+    // Unlike of, find ignores LODESTONE_ETCD, which would make a pair skip a minor release.
+    EtcdRelease oldRelease = EtcdRelease.find(from).orElseThrow();
+    EtcdRelease newRelease = EtcdRelease.find(to).orElseThrow();
+    try (EtcdCluster source = EtcdCluster.of(oldRelease, folder.resolve("old")).members(3).start();
+        JoiningMembers joining = new JoiningMembers(newRelease, 3, folder.resolve("new"));
         EtcdConnection old = Move.connect(source.endpoints());
         EtcdConnection all =
             Move.connect(
@@ -75,8 +78,9 @@ final class MemberReplacementTest {
       long clusterId = old.clusterId();
       Migration migration = migration(source, joining).cutoverWhenSteady().build();
       assertThat(migration.plan())
-          .extracting(PreflightCheck::verdict)
-          .containsOnly(PreflightCheck.Verdict.FINE);
+          .filteredOn(check -> check.verdict() != PreflightCheck.Verdict.FINE)
+          .hasSize(from.equals("3.4") ? 1 : 0)
+          .allMatch(check -> check.detail().contains("3.6 or later crashes all members of 3.4"));
 
       migration.run();
 

@@ -64,6 +64,7 @@ public final class MemberReplacementChecks {
           .isEmpty()) { // Otherwise their peer files may not exist yet.
         checks.addAll(TlsChecks.ofOldPeers(options, members));
         V2Checks.ofOneCluster(source).ifPresent(checks::add);
+        unknownRelease(source).ifPresent(checks::add);
       }
     }
     checks.add(LockChecks.ofOneCluster());
@@ -136,6 +137,19 @@ public final class MemberReplacementChecks {
               "with two voters, the cluster stops if either fails",
               "take a backup first, and remove the old member as soon as possible"));
     }
+  }
+
+  /** A new member tells its release only once it has joined, and by then the harm is done. */
+  private static Optional<PreflightCheck> unknownRelease(EtcdConnection source) {
+    return source.endpoints().stream()
+        .filter(endpoint -> EtcdVersion.of(source.status(endpoint)).minor() == 4)
+        .findFirst()
+        .map(
+            endpoint ->
+                PreflightCheck.warning(
+                    "release",
+                    "a new member of etcd 3.6 or later crashes all members of 3.4 as soon as it starts",
+                    "check that 'etcd --version' shows 3.4 or 3.5 for each new member; for a later release, migrate to a new cluster"));
   }
 
   private void newMembers(EtcdConnection destination, List<Member> members) {

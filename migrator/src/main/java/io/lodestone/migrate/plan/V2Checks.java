@@ -38,7 +38,7 @@ public final class V2Checks {
   public static Optional<PreflightCheck> ofOneCluster(EtcdConnection source) {
     if (source.endpoints().stream()
         .anyMatch(one -> EtcdVersion.of(source.status(one)).minor() != 5)) {
-      return Optional.empty(); // etcd 3.6 cannot join 3.4, and has no v2 keys itself.
+      return Optional.empty(); // etcd 3.6 must not join 3.4, and has no v2 keys itself.
     }
     Set<V2Probe.Answer> answers = ask(source);
     if (answers.contains(V2Probe.Answer.HAS_KEYS)) {
