@@ -266,6 +266,22 @@ final class RecoverIfNeededTest {
   }
 
   @Test
+  void keepsLostMemberListedIfItsProgramCannotJoin() throws Exception {
+    boot(3, "");
+    machine.run("systemctl start etcd1 etcd2 etcd3 && etcdctl put key 1");
+    machine.run(INIT + "/var/lib/backup --auto-repair --installation etcd1");
+    String listMembers = "etcdctl --endpoints 127.0.0.2:2379 member list";
+    String members = machine.run(listMembers);
+
+    assertThat(
+            failToStartAfter(
+                "rm -r %s; cp --remove-destination %s /usr/local/bin/etcd"
+                    .formatted(DATA, EtcdRelease.of("3.4").etcd())))
+        .contains("host has etcd 3.4.", "cannot join members of");
+    assertThat(machine.run(listMembers)).isEqualTo(members);
+  }
+
+  @Test
   void rejoinsOncePartitionHealsAndRefusesLostQuorum() throws Exception {
     boot(3, "");
     machine.run(

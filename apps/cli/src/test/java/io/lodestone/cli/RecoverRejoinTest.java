@@ -33,6 +33,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -320,6 +321,30 @@ final class RecoverRejoinTest {
         .hasMessageContaining("force-new-cluster");
     assertThat(machine.run("systemctl is-active etcd")).startsWith("active");
     assertThat(cluster.etcdctl("member", "list")).isEqualTo(members);
+  }
+
+  @Test
+  void refusesReleaseThatWouldCrashTheOtherMembers() throws Exception {
+    start("3.4");
+    String members = cluster.etcdctl("member", "list");
+    machine.run("systemctl stop etcd; rm -r /usr/local/bin/etcd " + DATA);
+    Optional<EtcdRelease> real = EtcdRelease.find("3.6");
+    if (real.isPresent()) {
+      Files.copy(real.get().etcd(), machine.path("/usr/local/bin/etcd"));
+    } else {
+      machine.program("etcd", "echo 'etcd Version: 3.6.14'");
+    }
+
+    assertThatThrownBy(() -> machine.run(RECOVER + " --rejoin" + via()))
+        .hasMessageContainingAll("m1 has etcd 3.6.", "cannot join members of 3.4.");
+    assertThat(cluster.etcdctl("member", "list")).isEqualTo(members);
+
+    Files.copy(
+        EtcdRelease.of("3.4").etcd(),
+        machine.path("/usr/local/bin/etcd"),
+        StandardCopyOption.REPLACE_EXISTING);
+    machine.run(RECOVER + " --rejoin" + via());
+    assertRejoined();
   }
 
   @Test

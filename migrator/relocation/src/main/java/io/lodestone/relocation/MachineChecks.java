@@ -14,6 +14,7 @@ import io.lodestone.relocation.host.Host;
 import io.lodestone.relocation.host.NewMember;
 import io.lodestone.relocation.host.OldMember;
 import io.lodestone.relocation.host.SettingsUpgrade;
+import io.lodestone.restore.machine.EtcdProgram;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -186,16 +187,8 @@ final class MachineChecks {
         mixedReleases();
       }
       dropsV2 |= V2Checks.dropsV2(version, machine.etcdVersion());
-      if (step < 0 || step > 1) {
-        throw new LodestoneException(
-            target.host()
-                + " has etcd "
-                + machine.etcdVersion()
-                + ", which cannot join members of "
-                + version,
-            "install the same minor release there, or the next one");
-      }
     }
+    EtcdProgram.requireJoinable(target.host(), machine.etcdVersion(), oldVersions);
   }
 
   private void mixedReleases() {

@@ -8,8 +8,10 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.wal.JoiningMemberLog;
+import io.lodestone.restore.machine.EtcdProgram;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.SystemdService;
 import io.lodestone.restore.recover.Rejoin.Step;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.revisions.files.DurableFiles;
@@ -87,6 +89,24 @@ final class EtcdMembership implements Membership {
   }
 
   @Override
+  public void requireJoinableRelease() throws IOException, InterruptedException {
+    if (!(setup.installation().member() instanceof SystemdService)) {
+      return;
+    }
+    Optional<String> own = setup.check().etcdVersion();
+    if (own.isPresent()) {
+      List<String> others =
+          new MemberChanges(voters, CHECK_TIMEOUT)
+              .retry("reading the other members' versions", () -> Optional.of(voterVersions()));
+      EtcdProgram.requireJoinable(machine.hostName(), own.get(), others);
+    }
+  }
+
+  private List<String> voterVersions() {
+    return voters.endpoints().stream().map(voter -> voters.status(voter).getVersion()).toList();
+  }
+
+  @Override
   public void remove(long id) throws IOException, InterruptedException {
     changes.remove(id);
   }
@@ -103,8 +123,7 @@ final class EtcdMembership implements Membership {
 
   @Override
   public boolean addsWhileVoterIsDown() {
-    return voters.endpoints().stream()
-        .allMatch(voter -> needsOnlyQuorum(voters.status(voter).getVersion()));
+    return voterVersions().stream().allMatch(EtcdMembership::needsOnlyQuorum);
   }
 
   /** In earlier releases, etcd's {@code mayAddMember} requires a connection to every voter. */

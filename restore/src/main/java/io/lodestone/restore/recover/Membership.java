@@ -10,6 +10,9 @@ interface Membership extends AutoCloseable {
   /** Fails with a hint unless the other voters have the same data. */
   void requireEqualVoters() throws IOException, InterruptedException;
 
+  /** Fails with a hint if this machine's etcd is known to be too old or too new for the voters. */
+  void requireJoinableRelease() throws IOException, InterruptedException;
+
   void remove(long id) throws IOException, InterruptedException;
 
   /** Adds this machine's member as a learner, and returns its id. */

@@ -305,6 +305,7 @@ public final class Rejoin implements AutoCloseable {
   private RejoinJournal newJournal(Installation installation, RemainingCluster cluster)
       throws IOException, InterruptedException {
     try (Membership others = member.membership(cluster.id(), cluster.voters(), request.timeout())) {
+      others.requireJoinableRelease();
       others.requireEqualVoters();
     }
     Instant now = time.now();

@@ -48,6 +48,8 @@ final class RejoinRun {
   RejoinJournal run(
       Membership cluster, Precondition othersVote, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException {
+    // Also when it resumes, since another release may have been installed meanwhile.
+    cluster.requireJoinableRelease();
     if (!journal.reached(Stage.STARTING)) {
       member.prepare(state.enabledUnits(journal.aside()));
     }

@@ -36,6 +36,7 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryList
         cluster.requireAllVoters(
             "etcd before 3.5.30 and 3.6.11 adds no member while a voter is down");
       }
+      members.requireJoinableRelease();
       throttle.beginCostlyWork();
       members.requireEqualVoters();
       // The comparison can take minutes.

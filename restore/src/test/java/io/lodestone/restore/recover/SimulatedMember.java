@@ -333,6 +333,10 @@ final class SimulatedMember implements LocalMember, Peers, PeerSearch.Ports {
       return connected == others || (world.addsWhileVoterIsDown && connected > (others + 1) / 2);
     }
 
+    /** All simulated members have the same release. */
+    @Override
+    public void requireJoinableRelease() {}
+
     @Override
     public void requireEqualVoters() throws IOException {
       requireLeader();

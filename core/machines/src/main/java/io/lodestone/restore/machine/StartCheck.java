@@ -3,6 +3,7 @@ package io.lodestone.restore.machine;
 import io.lodestone.repository.files.KeptFile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +86,17 @@ public record StartCheck(
         .flatMap(own -> installation.platform().programs(own).stream())
         .filter(program -> kept.stream().noneMatch(file -> file.path().equals(program)))
         .toList();
+  }
+
+  /** Returns the version of the member's etcd; empty if that is in an image, or does not tell. */
+  public Optional<String> etcdVersion() throws IOException, InterruptedException {
+    Optional<Path> etcd =
+        member
+            .filter(own -> own.launch().runsEtcd())
+            .flatMap(MemberDescription::program)
+            .flatMap(name -> name.startsWith("/") ? preview.find(name) : preview.program(name))
+            .filter(Files::isExecutable);
+    return etcd.isEmpty() ? Optional.empty() : EtcdProgram.versionAsOwner(etcd.get());
   }
 
   /** Returns what keeps the member from starting on this very machine. */

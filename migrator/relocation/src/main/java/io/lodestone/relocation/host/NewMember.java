@@ -3,6 +3,7 @@ package io.lodestone.relocation.host;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.setup.LocalCluster;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.restore.machine.EtcdProgram;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberInstaller;

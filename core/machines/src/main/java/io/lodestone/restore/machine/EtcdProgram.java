@@ -1,0 +1,92 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.api.LodestoneException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Asks an etcd program without starting a member, and knows which clusters it may join. */
+public final class EtcdProgram {
+  private static final Pattern VERSION = Pattern.compile("etcd Version: (\\S+)");
+  private static final Pattern MINOR = Pattern.compile("3\\.(\\d{1,4})");
+  private static final int NO_GROUP = 65534;
+
+  private EtcdProgram() {}
+
+  /** Returns its version; empty if it cannot parse these flags. */
+  public static Optional<String> version(Path etcd, List<String> flags)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of(etcd.toString(), "--version"));
+    command.addAll(flags);
+    return printedVersion(command);
+  }
+
+  /**
+   * Returns its version, if it can be asked. Root runs it as the file's owner, who could otherwise
+   * gain root's rights by replacing it.
+   */
+  static Optional<String> versionAsOwner(Path etcd) throws IOException, InterruptedException {
+    Object owner = Files.getAttribute(etcd, "unix:uid");
+    if (!"root".equals(System.getProperty("user.name")) || Integer.valueOf(0).equals(owner)) {
+      return version(etcd, List.of());
+    }
+    Optional<Path> setpriv = Machine.local().program("setpriv");
+    return setpriv.isEmpty()
+        ? Optional.empty()
+        : printedVersion(
+            List.of(
+                setpriv.get().toString(),
+                "--reuid=" + owner,
+                "--regid=" + NO_GROUP,
+                "--clear-groups",
+                etcd.toString(),
+                "--version"));
+  }
+
+  private static Optional<String> printedVersion(List<String> command)
+      throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    // Older releases do not even print their version on Arm without this.
+    builder.environment().put("ETCD_UNSUPPORTED_ARCH", "arm64");
+    Process process = builder.start();
+    process.getOutputStream().close();
+    Matcher version =
+        VERSION.matcher(
+            new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    return process.waitFor() == 0 && version.find()
+        ? Optional.of(version.group(1))
+        : Optional.empty();
+  }
+
+  /**
+   * Fails with a hint unless a host's etcd has the minor release of the oldest member, or the next.
+   * etcd does not check this: it admits a learner of 3.6 to a cluster of 3.4, and the learner's
+   * first proposal crashes every member.
+   */
+  public static void requireJoinable(String host, String version, List<String> memberVersions) {
+    String oldest =
+        memberVersions.stream().min(Comparator.comparingInt(EtcdProgram::minor)).orElse(version);
+    int step = minor(version) - minor(oldest);
+    if (step < 0 || step > 1) {
+      throw new LodestoneException(
+          host + " has etcd " + version + ", which cannot join members of " + oldest,
+          "install the same minor release there, or the next one");
+    }
+  }
+
+  private static int minor(String version) {
+    Matcher minor = MINOR.matcher(version);
+    if (!minor.lookingAt()) {
+      throw new LodestoneException(
+          "'" + version + "' is not a version of etcd 3", "use a release of etcd 3 on all members");
+    }
+    return Integer.parseInt(minor.group(1));
+  }
+}
