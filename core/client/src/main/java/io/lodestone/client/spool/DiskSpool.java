@@ -48,7 +48,7 @@ final class DiskSpool implements AutoCloseable {
   /** Used by the writer: the current file, its unwritten end, and how much of it is published. */
   private Segment lastSegment;
 
-  private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
+  private ByteBuffer unwritten = ByteBuffer.allocate(0);
   private long publishedBytes;
   private int nextFile;
   private long unsyncedBytes;
@@ -56,7 +56,7 @@ final class DiskSpool implements AutoCloseable {
   /** Used by the reader: the first file, and its bytes that were read ahead. */
   private volatile Segment head;
 
-  private ByteBuffer ahead = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
+  private ByteBuffer ahead = ByteBuffer.allocate(0);
   private long readBytes;
 
   private static final class Segment {
@@ -114,6 +114,9 @@ final class DiskSpool implements AutoCloseable {
   }
 
   private void openSegment() throws IOException {
+    if (unwritten.capacity() == 0) {
+      unwritten = ByteBuffer.allocate(BUFFER_BYTES); // most spools never reach the disk
+    }
     if (lastSegment == null) {
       lastSegment = new Segment(directory.resolve("tail-" + nextFile++ + ".spool"));
       publishedBytes = 0;

@@ -19,8 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -59,13 +61,17 @@ final class ReconnectingStore implements ObjectStore {
 
   private static final int MOST_REPLACED = 16;
 
+  /**
+   * Requests come in bursts, and each thread keeps its stack and the client's parsers. A process
+   * with many repositories would otherwise hold hundreds of idle ones.
+   */
+  private static final long IDLE_THREAD_SECONDS = 2;
+
   private final Supplier<ObjectStore> clients;
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(Threads.daemons("repository-request"));
+  private final ExecutorService threads = newPool(Threads.daemons("repository-request"));
 
   /** A new thread inherits the low priority of bulk work, so it must never serve the log. */
-  private final ExecutorService bulkThreads =
-      Executors.newCachedThreadPool(BulkWork.threads("repository-bulk-request"));
+  private final ExecutorService bulkThreads = newPool(BulkWork.threads("repository-bulk-request"));
 
   private final Set<ObjectStore> replaced = ConcurrentHashMap.newKeySet();
   private volatile ObjectStore current;
@@ -80,6 +86,16 @@ final class ReconnectingStore implements ObjectStore {
   ReconnectingStore(Supplier<ObjectStore> clients) {
     this.clients = clients;
     this.current = clients.get();
+  }
+
+  private static ExecutorService newPool(ThreadFactory factory) {
+    return new ThreadPoolExecutor(
+        0,
+        Integer.MAX_VALUE,
+        IDLE_THREAD_SECONDS,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        factory);
   }
 
   @Override
