@@ -29,6 +29,15 @@ final class FootprintTest {
   @Test
   void fiftyBackupsFitIntoHalfAGibibyte(TestNamespace here) {
     KubernetesNode node = here.node();
+    TestNamespace.eventually("the end of earlier tests' backups")
+        .until(
+            () ->
+                node.client()
+                    .resources(BackupResource.class)
+                    .inAnyNamespace()
+                    .list()
+                    .getItems()
+                    .isEmpty());
     here.declareEtcd("etcd", 1);
     here.putCredentials();
     node.operatorNamespace().kubectl("rollout", "restart", "deployment/lodestone-operator");

@@ -1,6 +1,7 @@
 package io.lodestone.operator.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.cli.Lodestone;
 import io.lodestone.repository.keys.Keyset;
@@ -58,21 +59,31 @@ final class RecoveredControlPlaneTest {
     Random random = new Random(seed);
     List<String> recover =
         lodestone(node, "recover --yes --replace-running --installation=kubeadm --output=json");
-    for (int round = 0; round < Integer.getInteger("lodestone.recover.kills"); round++) {
-      String step = killAtRandom(recover, folder.resolve(round + ".log"), random);
-      LOG.warn("seed {}, round {}: killed after '{}'", seed, round, step);
-      if (round % 2 == 0) {
-        assertThat(KubernetesNode.run(recover)).contains("\"proved\" : true");
-        awaitConfigMap(node, "precious");
+    // A recovery stops these where they are static pods, which they are not here. An API server
+    // without its etcd would hold each request of the kubelet for a minute.
+    node.switchOff("kube-controller-manager", "kube-scheduler", "kube-apiserver");
+    try {
+      for (int round = 0; round < Integer.getInteger("lodestone.recover.kills"); round++) {
+        String step = killAtRandom(recover, folder.resolve(round + ".log"), random);
+        LOG.warn("seed {}, round {}: killed after '{}'", seed, round, step);
+        if (round % 2 == 0) {
+          assertThat(KubernetesNode.run(recover)).contains("\"proved\" : true");
+          awaitConfigMap(node, "precious");
+        }
+        KubernetesNode.run(lodestone(node, "recover --undo --yes"));
+        awaitConfigMap(node, "later");
       }
-      KubernetesNode.run(lodestone(node, "recover --undo --yes"));
-      awaitConfigMap(node, "later");
+    } finally {
+      node.switchOn("kube-apiserver", "kube-controller-manager", "kube-scheduler");
     }
 
     DurableFiles.deleteTree(node.folder().resolve("lib/etcd"));
     DurableFiles.deleteTree(node.folder().resolve("kubernetes/pki"));
-    String said =
-        KubernetesNode.run(lodestone(node, "recover --yes --installation=kubeadm --output=json"));
+    // etcd still runs, and cannot be asked without the certificates.
+    assertThatThrownBy(
+            () -> KubernetesNode.run(lodestone(node, "recover --yes --installation=kubeadm")))
+        .hasMessageContaining("may still have a quorum");
+    String said = KubernetesNode.run(recover);
     LOG.warn(said);
     assertThat(said).contains("\"proved\" : true");
     TestNamespace.eventually("the earlier state")
@@ -113,10 +124,7 @@ final class RecoveredControlPlaneTest {
     return step;
   }
 
-  /**
-   * Asks etcd, since an undo turns the revision back, which an API server that runs on cannot
-   * follow.
-   */
+  /** Asks etcd, since the API server is down. */
   private static void awaitConfigMap(KubernetesNode node, String name) {
     List<String> get =
         List.of(
