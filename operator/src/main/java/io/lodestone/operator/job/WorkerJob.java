@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /**
  * The operator's side of one Job, as it was when this was made. The Job's name follows from its
  * resource, so any number of operators start one worker. The worker has an account of its own,
- * which may touch only the objects that its task names, unless {@link WorkloadIdentity} names an
+ * which may change only the objects that its task names, unless {@link WorkloadIdentity} names an
  * account for all Jobs. Confined to one reconciliation.
  */
 public final class WorkerJob {

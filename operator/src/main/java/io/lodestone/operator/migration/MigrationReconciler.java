@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.lodestone.migrate.journal.Phase;
@@ -310,6 +311,15 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
         .forEach(job -> rules.add(WorkerJob.rule(Job.class, job, "get", "patch")));
     Stream.concat(task.source().pods().stream(), task.destination().pods().stream())
         .forEach(pod -> rules.add(WorkerJob.rule(Pod.class, pod, "delete")));
+    if (!task.source().pods().isEmpty()) {
+      // The names of a Service's slices are random.
+      rules.add(
+          new PolicyRuleBuilder()
+              .withApiGroups("discovery.k8s.io")
+              .withResources("endpointslices")
+              .withVerbs("list")
+              .build());
+    }
     return rules;
   }
 }

@@ -1,18 +1,23 @@
 package io.lodestone.operator.migration;
 
+import com.google.common.base.Stopwatch;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.lodestone.migrate.ClientSwitch;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.migration.MigrationTask.Side;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Moves the clients of a migration: changes the selector of their Service, restarts the pods that
@@ -21,6 +26,10 @@ import java.util.concurrent.TimeUnit;
 record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task)
     implements ClientSwitch {
   private static final long POLL_MILLIS = 100;
+  private static final long ENDPOINTS_POLL_MILLIS = 20;
+
+  /** Covers the pauses of Kubernetes' controllers after an outage of the API server. */
+  private static final Duration ENDPOINTS_TIMEOUT = Duration.ofMinutes(3);
 
   /** Covers the grace period of a pod, its start script, and cached DNS answers. */
   private static final Duration RESTART_TIME = Duration.ofMinutes(3);
@@ -37,6 +46,9 @@ record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationT
    */
   void rehearse() {
     spec.service().ifPresent(service -> select(service.name(), task.destination(), List.of("All")));
+    if (!task.source().pods().isEmpty()) {
+      boolean unused = isInEndpoints(task.source());
+    }
     task.source().pods().forEach(pod -> client.pods().withName(pod).dryRun().delete());
     spec.cutoverJob()
         .filter(name -> !Boolean.TRUE.equals(job(name).getSpec().getSuspend()))
@@ -67,6 +79,7 @@ record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationT
   private void move(Side from, Side to, Optional<String> job) throws InterruptedException {
     spec.service().ifPresent(service -> select(service.name(), to, List.of()));
     if (!from.pods().isEmpty()) {
+      awaitRemovalFromEndpoints(from);
       TimeUnit.MILLISECONDS.sleep(PROPAGATION_MILLIS);
       from.pods().parallelStream().forEach(pod -> client.pods().withName(pod).delete());
     }
@@ -86,6 +99,46 @@ record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationT
                 .asJson(
                     List.of(
                         Map.of("op", "add", "path", "/spec/selector", "value", side.selector()))));
+  }
+
+  /**
+   * A controller that lags behind the selector would send the clients to the restarted pods, which
+   * are fenced, and they would stay there.
+   */
+  private void awaitRemovalFromEndpoints(Side side) throws InterruptedException {
+    Stopwatch waited = Stopwatch.createStarted();
+    while (isInEndpoints(side)) {
+      if (waited.elapsed().compareTo(ENDPOINTS_TIMEOUT) > 0) {
+        throw new ConditionException(
+            "EndpointsNotUpdated",
+            "the Service " + serviceName() + " still leads to " + String.join(" or ", side.pods()),
+            "check that kube-controller-manager runs, and that the Service's selector matches none of these pods");
+      }
+      TimeUnit.MILLISECONDS.sleep(ENDPOINTS_POLL_MILLIS);
+    }
+  }
+
+  private boolean isInEndpoints(Side side) {
+    try {
+      return client
+          .resources(EndpointSlice.class)
+          .withLabel("kubernetes.io/service-name", serviceName())
+          .list()
+          .getItems()
+          .stream()
+          .flatMap(slice -> Stream.ofNullable(slice.getEndpoints()).flatMap(List::stream))
+          .flatMap(endpoint -> Stream.ofNullable(endpoint.getTargetRef()))
+          .anyMatch(pod -> side.pods().contains(pod.getName()));
+    } catch (KubernetesClientException e) {
+      if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+        throw e;
+      }
+      return false; // An earlier release gave the Job its role, and the migration must still end.
+    }
+  }
+
+  private String serviceName() {
+    return spec.service().orElseThrow().name();
   }
 
   private void run(String name) throws InterruptedException {
