@@ -27,6 +27,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class OperatorFaultsTest {
   private static final int KILLS = 20;
 
+  /** A ready operator needs some seconds for its first step, and must get through many steps. */
+  private static final int LONGEST_LIFE_MILLIS = 10_000;
+
   /** The repository has one history without a gap, whose newest state is the cluster's. */
   static void assertUnbroken(TestNamespace here, String backup, EtcdConnection cluster) {
     here.awaitDurable(backup, cluster.revision());
@@ -71,7 +74,7 @@ final class OperatorFaultsTest {
       for (; kills < KILLS || !work.isDone(); kills++) {
         TestNamespace.eventually("an operator")
             .until(() -> here.node().operators().stream().anyMatch(Readiness::isPodReady));
-        Instant moment = Instant.now().plusMillis(random.nextInt(5000));
+        Instant moment = Instant.now().plusMillis(random.nextInt(LONGEST_LIFE_MILLIS));
         TestNamespace.eventually("the moment").until(() -> Instant.now().isAfter(moment));
         here.node().operators().forEach(here.node()::kill);
         if (random.nextInt(4) == 0) {
