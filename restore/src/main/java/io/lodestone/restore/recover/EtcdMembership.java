@@ -11,7 +11,6 @@ import io.lodestone.etcdfile.wal.JoiningMemberLog;
 import io.lodestone.restore.machine.EtcdProgram;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Service;
-import io.lodestone.restore.machine.SystemdService;
 import io.lodestone.restore.recover.Rejoin.Step;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.revisions.files.DurableFiles;
@@ -90,7 +89,7 @@ final class EtcdMembership implements Membership {
 
   @Override
   public void requireJoinableRelease() throws IOException, InterruptedException {
-    if (!(setup.installation().member() instanceof SystemdService)) {
+    if (!setup.installation().member().runsInstalledProgram()) {
       return;
     }
     Optional<String> own = setup.check().etcdVersion();

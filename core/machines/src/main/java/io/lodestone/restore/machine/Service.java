@@ -45,6 +45,11 @@ public sealed interface Service
     return "journalctl -u " + name();
   }
 
+  /** Whether its program is a file of the machine, and not of an image. */
+  default boolean runsInstalledProgram() {
+    return false;
+  }
+
   /** Whether the addresses that it listens on, loopback included, are not the machine's. */
   default boolean hasOwnNetwork() {
     return false;

@@ -24,6 +24,11 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
   }
 
   @Override
+  public boolean runsInstalledProgram() {
+    return true;
+  }
+
+  @Override
   public String describe() {
     return unit + afterStop.map(program -> " and its pods (" + program + ")").orElse("");
   }
