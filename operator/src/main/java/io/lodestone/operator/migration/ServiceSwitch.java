@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves the clients of a migration: changes the selector of their Service, restarts the pods that
@@ -25,6 +27,7 @@ import java.util.stream.Stream;
  */
 record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task)
     implements ClientSwitch {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceSwitch.class);
   private static final long POLL_MILLIS = 100;
   private static final long ENDPOINTS_POLL_MILLIS = 20;
 
@@ -133,7 +136,11 @@ record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationT
       if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
         throw e;
       }
-      return false; // An earlier release gave the Job its role, and the migration must still end.
+      // An earlier release gave the Job its role, and the migration must still end.
+      LOG.atWarn()
+          .addKeyValue("service", serviceName())
+          .log("the Job may not list EndpointSlices; check that the clients follow the switch");
+      return false;
     }
   }
 
