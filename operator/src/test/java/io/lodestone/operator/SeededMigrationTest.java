@@ -310,6 +310,61 @@ final class SeededMigrationTest {
     assertThat(job(name + "-migration")).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "wide-old, tier=etcd, '', source, wide-old-new",
+    "wide-new, app=wide-new, 'tier: etcd', destination, wide-new"
+  })
+  void refusesSelectorThatMatchesBothSides(
+      String name, String oldSelector, String newSelector, String side, String otherCluster)
+      throws Exception {
+    for (String set : List.of(name, name + "-new")) {
+      new LocalStatefulSet(cluster, folder, set).close();
+      addSharedLabel(set);
+    }
+    cluster.kubectl("create service clusterip " + name + "-clients --tcp=2379");
+    cluster.kubectl("set selector service/" + name + "-clients " + oldSelector);
+
+    declare(
+        "EtcdMigration",
+        name,
+        "source: N, destination: N-new, service: {name: N-clients, selector: {S}}"
+            .replace("N", name)
+            .replace("S", newSelector));
+
+    assertThat(awaitReason(name, "SelectorMatchesBothSides"))
+        .contains(side + "'s selector {tier=etcd} also matches the pods of " + otherCluster);
+    assertThat(job(name + "-migration")).isEmpty();
+  }
+
+  @Test
+  void refusesCutoverIfSelectorMatchesBothSidesSinceThePlan() throws Exception {
+    new LocalStatefulSet(cluster, folder, "late").close();
+    new LocalStatefulSet(cluster, folder, "late-new").close();
+    addSharedLabel("late");
+    cluster.kubectl("create service clusterip late-clients --tcp=2379");
+    cluster.kubectl("set selector service/late-clients tier=etcd");
+    declare(
+        "EtcdMigration",
+        "late",
+        "source: late, destination: late-new, service: {name: late-clients}");
+    eventually().until(() -> job("late-migration").isPresent());
+
+    addSharedLabel("late-new");
+    patch("late", "{\"cutover\":true}");
+
+    awaitReason("late", "SelectorMatchesBothSides");
+    // Without its finalizer, the worker does not cut over.
+    assertThat(migration("late").getFinalizers()).isEmpty();
+  }
+
+  private void addSharedLabel(String set) throws Exception {
+    cluster.kubectl(
+        "patch statefulset/"
+            + set
+            + " -p {\"spec\":{\"template\":{\"metadata\":{\"labels\":{\"tier\":\"etcd\"}}}}}");
+  }
+
   private Future<?> stageFirstVolume(String name, LocalStatefulSet set) throws Exception {
     set.start();
     requestSeed(name);

@@ -89,12 +89,12 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
         && !resource.hasFinalizer(FINALIZER)) {
       // The worker cuts over only with the finalizer. A release may have changed since the plan.
       if (!givenUp) {
-        podChecks(resource).requireSafeSwitch();
+        requireSafeSwitch(resource);
       }
       addFinalizer(resource);
     }
     if (resource.getSpec().service().isPresent() && status.sourceSelector.isEmpty()) {
-      status.sourceSelector = presentSelector(resource, resource.getSpec().service().get().name());
+      status.sourceSelector = selectors(resource).current();
       return AT_ONCE;
     }
     show(resource, job, report);
@@ -148,6 +148,15 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     return new PodChecks(operator.references(resource), resource.getSpec());
   }
 
+  private ServiceSelectors selectors(MigrationResource resource) {
+    return new ServiceSelectors(operator.references(resource), resource.getSpec());
+  }
+
+  private void requireSafeSwitch(MigrationResource resource) {
+    podChecks(resource).requireSafeSwitch();
+    selectors(resource).requireDisjoint(resource.getStatus().sourceSelector);
+  }
+
   private void addFinalizer(MigrationResource resource) {
     if (resource.addFinalizer(FINALIZER)) {
       storeFinalizers(resource);
@@ -186,16 +195,6 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     resource.getMetadata().setResourceVersion(stored.getMetadata().getResourceVersion());
   }
 
-  private Map<String, String> presentSelector(MigrationResource resource, String service) {
-    Map<String, String> selector =
-        operator.references(resource).require(Service.class, service).getSpec().getSelector();
-    if (selector.isEmpty()) {
-      throw new InvalidConfigException(
-          "the Service " + service + " has no selector", "switch its clients with a cutoverJob");
-    }
-    return selector;
-  }
-
   private static void show(
       MigrationResource resource, WorkerJob job, Optional<WorkerReport> report) {
     EtcdMigrationStatus status = resource.getStatus();
@@ -226,10 +225,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
             resource.name(),
             resource.getMetadata().getUid(),
             side(resource, spec.source(), resource.getStatus().sourceSelector),
-            side(
-                resource,
-                spec.destination(),
-                spec.service().map(EtcdMigrationSpec.ClientService::selector).orElse(Map.of())),
+            side(resource, spec.destination(), selectors(resource).destination()),
             mayPlan(resource.getStatus())
                 ? Optional.of(podChecks(resource).findings())
                 : Optional.empty());
@@ -240,7 +236,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     }
     // A migration that has begun gets its Job back in any case: it may have to lift a fence.
     if (!job.exists() && progress.isEmpty()) {
-      podChecks(resource).requireSafeSwitch();
+      requireSafeSwitch(resource);
     }
     if (!job.exists()) {
       OwnedObjects owned = new OwnedObjects(operator.client(), resource);
@@ -283,11 +279,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
               + ", whose selector would change",
           "give the clients their own Service");
     }
-    Map<String, String> labels =
-        selector.isEmpty()
-            ? pods.map(set -> set.set().getSpec().getSelector().getMatchLabels()).orElse(Map.of())
-            : selector;
-    if (labels.isEmpty() || (service.disconnectClients() && pods.isEmpty())) {
+    if (selector.isEmpty() || (service.disconnectClients() && pods.isEmpty())) {
       throw new InvalidConfigException(
           "the pods of the EtcdCluster " + name + " are not known",
           "set its statefulSet, or set service.selector and omit disconnectClients");
@@ -295,7 +287,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     // Only pods that keep their data in claims may be restarted.
     return new Side(
         access,
-        labels,
+        selector,
         service.disconnectClients()
             ? DataVolume.of(pods.get(), Optional.empty()).pods().names()
             : List.of());
