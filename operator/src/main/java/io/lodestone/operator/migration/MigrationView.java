@@ -122,13 +122,15 @@ record MigrationView(
           "waiting for the destination's pods to be ready on their new data");
     }
     if (state().phase().filter(phase -> phase.compareTo(Phase.STEADY) >= 0).isEmpty()) {
-      return Assessment.no("Copying", "the destination is catching up");
+      return Assessment.no("Copying", "the destination is catching up" + remarks());
     }
     return resource.getSpec().cutover()
-        ? Assessment.no("CuttingOver", "comparing both sides, and switching the clients")
+        ? Assessment.no(
+            "CuttingOver", "comparing both sides, and switching the clients" + remarks())
         : Assessment.yes(
             "Following",
-            "the destination is following the source; set cutover to switch the clients");
+            "the destination is following the source; set cutover to switch the clients"
+                + remarks());
   }
 
   /** The condition of a migration that is over. */

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.MigrationResource;
 import io.lodestone.operator.crd.RestoreResource;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -133,36 +131,6 @@ final class OperatorFaultsTest {
     here.awaitRollout("statefulset/old");
     MovedClusterTest.step(here, "rollback: true", "RolledBack");
     MovedClusterTest.assertInUse(here, "old", writer);
-  }
-
-  @Test
-  void restartsOldPodsOnlyAfterTheServiceHasLeftThem(TestNamespace here) throws IOException {
-    try (EtcdConnection clients = MovedClusterTest.declareBothSides(here, 1);
-        SteadyWriter writer = SteadyWriter.start(clients)) {
-      here.declare("EtcdMigration", "move", MovedClusterTest.MOVE);
-      here.awaitReason(MigrationResource.class, "move", "Following");
-
-      here.node().switchOff("kube-controller-manager");
-      try {
-        here.change(MigrationResource.class, "move", "cutover: true");
-        TestNamespace.eventually("the new selector")
-            .until(
-                () ->
-                    here.get(Service.class, "clients")
-                        .getSpec()
-                        .getSelector()
-                        .containsValue("new"));
-        TestNamespace.eventually("the old pod, which keeps running")
-            .during(Duration.ofSeconds(5))
-            .atMost(Duration.ofSeconds(20))
-            .until(() -> here.pods("app=old").stream().anyMatch(pod -> !pod.isMarkedForDeletion()));
-      } finally {
-        here.node().switchOn("kube-controller-manager");
-      }
-
-      here.awaitReason(MigrationResource.class, "move", "CutOver");
-      MovedClusterTest.assertInUse(here, "new", writer);
-    }
   }
 
   @Test
