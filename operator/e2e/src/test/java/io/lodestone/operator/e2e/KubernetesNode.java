@@ -43,12 +43,14 @@ final class KubernetesNode implements AutoCloseable {
 
   private final AtomicInteger namespaces = new AtomicInteger();
   private final Path folder;
+  private final VolumePool volumes;
   private final Supplier<KubernetesClient> client = Suppliers.memoize(this::connect);
   private Optional<Process> process = Optional.empty();
   private boolean started;
 
   KubernetesNode() throws IOException {
     folder = Files.createTempDirectory("lodestone-node");
+    volumes = new VolumePool(folder.resolve("volumes"));
   }
 
   static boolean isPossible() {
@@ -121,6 +123,7 @@ final class KubernetesNode implements AutoCloseable {
   }
 
   TestNamespace newNamespace() {
+    volumes.refill(client());
     TestNamespace namespace = new TestNamespace(this, "test-" + namespaces.incrementAndGet());
     namespace.create();
     return namespace;
