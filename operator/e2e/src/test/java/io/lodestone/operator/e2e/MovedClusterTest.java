@@ -39,6 +39,25 @@ final class MovedClusterTest {
     return here.connectToService("clients");
   }
 
+  /** Declares the suspended Job {@code announce}, which runs a command line of a shell. */
+  static void declareCutoverJob(TestNamespace here, String command) {
+    here.kubectl("label", "namespace/" + here.name(), "pod-security.kubernetes.io/enforce-");
+    here.apply(
+        """
+        apiVersion: batch/v1
+        kind: Job
+        metadata: {name: announce}
+        spec:
+          suspend: true
+          backoffLimit: 0
+          template:
+            spec:
+              restartPolicy: Never
+              containers: [{name: announce, image: "localhost/peers:test", command: [busybox, sh, -c, "COMMAND"]}]
+        """
+            .replace("COMMAND", command));
+  }
+
   @CanIgnoreReturnValue
   static EtcdMigrationStatus step(TestNamespace here, String change, String reason) {
     here.change(MigrationResource.class, "move", change);
@@ -124,19 +143,7 @@ final class MovedClusterTest {
       here.declare("EtcdMigration", "move", MOVE + ", cutover: true, cutoverJob: announce");
       here.awaitReason(MigrationResource.class, "move", "JobNotFound");
       assertThat(writer.failures()).isEmpty();
-      here.kubectl("label", "namespace/" + here.name(), "pod-security.kubernetes.io/enforce-");
-      here.apply(
-          """
-          apiVersion: batch/v1
-          kind: Job
-          metadata: {name: announce}
-          spec:
-            suspend: true
-            template:
-              spec:
-                restartPolicy: Never
-                containers: [{name: announce, image: "localhost/peers:test", command: [busybox, sleep, "5"]}]
-          """);
+      declareCutoverJob(here, "busybox sleep 5");
       TestNamespace.eventually("the cutover")
           .until(() -> !here.pods("job-name=announce").isEmpty());
 

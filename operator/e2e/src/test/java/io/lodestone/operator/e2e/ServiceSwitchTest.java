@@ -85,35 +85,17 @@ final class ServiceSwitchTest {
   void namesFailedCutoverJobAndRunsItsReplacement(TestNamespace here) {
     try (EtcdConnection clients = MovedClusterTest.declareBothSides(here, 1);
         SteadyWriter writer = SteadyWriter.start(clients)) {
-      here.kubectl("label", "namespace/" + here.name(), "pod-security.kubernetes.io/enforce-");
-      declareCutoverJob(here, "false");
+      MovedClusterTest.declareCutoverJob(here, "false");
       follow(here, ", cutoverJob: announce");
 
       beginCutover(here);
       TestNamespace.eventually("the failed step")
           .untilAsserted(() -> assertThat(message(here)).contains("the Job announce has failed"));
       here.kubectl("delete", "job/announce");
-      declareCutoverJob(here, "true");
+      MovedClusterTest.declareCutoverJob(here, "true");
 
       assertCutOver(here, writer);
     }
-  }
-
-  private static void declareCutoverJob(TestNamespace here, String program) {
-    here.apply(
-        """
-        apiVersion: batch/v1
-        kind: Job
-        metadata: {name: announce}
-        spec:
-          suspend: true
-          backoffLimit: 0
-          template:
-            spec:
-              restartPolicy: Never
-              containers: [{name: announce, image: "localhost/peers:test", command: [busybox, "PROGRAM"]}]
-        """
-            .replace("PROGRAM", program));
   }
 
   private static void follow(TestNamespace here, String moreFields) {
