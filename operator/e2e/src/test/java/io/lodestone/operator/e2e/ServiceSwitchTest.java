@@ -24,43 +24,23 @@ final class ServiceSwitchTest {
 
   @Test
   void keepsOldPodsAndNamesTheCauseWhileEndpointsLag(TestNamespace here) throws IOException {
-    try (EtcdConnection clients = MovedClusterTest.declareBothSides(here, 1);
-        SteadyWriter writer = SteadyWriter.start(clients)) {
-      follow(here, "");
+    cutOverWithLaggingEndpoints(
+        here,
+        () -> {
+          TestNamespace.eventually("the failed step")
+              .atMost(Duration.ofMinutes(4))
+              .untilAsserted(
+                  () -> assertThat(message(here)).contains("still leads to old-0", CONTROLLERS));
+          assertThat(here.pods("app=old")).hasSize(1).noneMatch(pod -> pod.isMarkedForDeletion());
+        });
 
-      here.node().switchOff(CONTROLLERS);
-      try {
-        beginCutover(here);
-        TestNamespace.eventually("the failed step")
-            .atMost(Duration.ofMinutes(4))
-            .untilAsserted(
-                () -> assertThat(message(here)).contains("still leads to old-0", CONTROLLERS));
-        assertThat(here.pods("app=old")).hasSize(1).noneMatch(pod -> pod.isMarkedForDeletion());
-      } finally {
-        here.node().switchOn(CONTROLLERS);
-      }
-
-      assertCutOver(here, writer);
-      assertThat(message(here)).doesNotContain("still leads to");
-    }
+    assertThat(message(here)).doesNotContain("still leads to");
   }
 
   @Test
   void continuesAfterKillWhileEndpointsLag(TestNamespace here) throws IOException {
-    try (EtcdConnection clients = MovedClusterTest.declareBothSides(here, 1);
-        SteadyWriter writer = SteadyWriter.start(clients)) {
-      follow(here, "");
-
-      here.node().switchOff(CONTROLLERS);
-      try {
-        beginCutover(here);
-        here.pods("job-name=move-migration").forEach(here.node()::kill);
-      } finally {
-        here.node().switchOn(CONTROLLERS);
-      }
-
-      assertCutOver(here, writer);
-    }
+    cutOverWithLaggingEndpoints(
+        here, () -> here.pods("job-name=move-migration").forEach(here.node()::kill));
   }
 
   @Test
@@ -93,6 +73,25 @@ final class ServiceSwitchTest {
           .untilAsserted(() -> assertThat(message(here)).contains("the Job announce has failed"));
       here.kubectl("delete", "job/announce");
       MovedClusterTest.declareCutoverJob(here, "true");
+
+      assertCutOver(here, writer);
+    }
+  }
+
+  /** Runs {@code duringLag} while the endpoints lag, and checks that the cutover then succeeds. */
+  private static void cutOverWithLaggingEndpoints(TestNamespace here, Runnable duringLag)
+      throws IOException {
+    try (EtcdConnection clients = MovedClusterTest.declareBothSides(here, 1);
+        SteadyWriter writer = SteadyWriter.start(clients)) {
+      follow(here, "");
+
+      here.node().switchOff(CONTROLLERS);
+      try {
+        beginCutover(here);
+        duringLag.run();
+      } finally {
+        here.node().switchOn(CONTROLLERS);
+      }
 
       assertCutOver(here, writer);
     }
