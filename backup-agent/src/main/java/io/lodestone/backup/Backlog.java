@@ -26,13 +26,16 @@ import io.lodestone.revisions.BrokenStreamException;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,10 @@ public final class Backlog implements AutoCloseable {
           Duration.ofSeconds(2), () -> HeapShares.PROCESS.bufferBytes() + (2 << 20));
 
   private final JournalFolder folder;
+
+  /** That folder, and those in which earlier builds kept the journal by default. */
+  private final List<JournalFolder> searched;
+
   private final Optional<ByteString> prefix;
   private final FollowOptions follow;
   private final Clock clock;
@@ -88,6 +95,13 @@ public final class Backlog implements AutoCloseable {
             JournalFolder.locate(follow.spoolDirectory(), backup, System.getenv()),
             cipher,
             follow.diskBytes());
+    this.searched =
+        Stream.of(
+                folder,
+                folder.in(Path.of("/var/tmp")),
+                folder.in(Path.of(System.getProperty("java.io.tmpdir"))))
+            .distinct()
+            .toList();
     this.prefix = prefix;
     this.follow = follow;
     this.clock = clock;
@@ -102,22 +116,32 @@ public final class Backlog implements AutoCloseable {
     if (isWaiting()) {
       return;
     }
-    try {
-      journal = Journal.open(folder);
-    } catch (IOException | LodestoneException e) {
-      folder.warn(e, "cannot read the journal; its changes must come from the cluster");
+    for (JournalFolder place : searched) {
+      journal = journal.or(() -> open(place));
     }
     if (journal.isPresent()) {
-      LOG.atInfo()
-          .addKeyValue("journal", folder.path())
-          .addKeyValue("revision", journal.get().revision())
-          .log("found changes that wait for the repository");
       Optional<LeaseId> ignored = ignoredLease.apply(journal.get().lineage());
       recorder =
           Optional.of(
               new JournalRecorder(
                   journal.get(), cluster, prefix, members -> changes(members, ignored)));
       recorder.get().start();
+    }
+  }
+
+  private static Optional<Journal> open(JournalFolder place) {
+    try {
+      Optional<Journal> found = Journal.open(place);
+      found.ifPresent(
+          opened ->
+              LOG.atInfo()
+                  .addKeyValue("journal", place.path())
+                  .addKeyValue("revision", opened.revision())
+                  .log("found changes that wait for the repository"));
+      return found;
+    } catch (IOException | LodestoneException e) {
+      place.warn(e, "cannot read the journal; its changes must come from the cluster");
+      return Optional.empty();
     }
   }
 
@@ -228,10 +252,12 @@ public final class Backlog implements AutoCloseable {
 
   void discard() {
     close();
-    try {
-      folder.clear();
-    } catch (IOException e) {
-      folder.warn(e, "cannot delete the journal");
+    for (JournalFolder place : searched) {
+      try {
+        place.clear();
+      } catch (IOException e) {
+        place.warn(e, "cannot delete the journal");
+      }
     }
   }
 

@@ -50,7 +50,7 @@ import picocli.CommandLine.RunLast;
       "  lodestone init s3://backups/prod --service",
       "  lodestone status",
       "  lodestone console",
-      "  lodestone store --data-dir /var/lib/lodestone",
+      "  lodestone store --data-dir /var/lib/lodestone/m1",
       "  lodestone backup run --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
       "  lodestone recover --repository s3://backups/prod --at 'before the last mass deletion'",
       "  lodestone restore --repository s3://backups/prod --at 2026-11-01T12:00:00Z \\",

@@ -109,13 +109,13 @@ public final class AgentConfigFile {
     return new SecretReader(environment).find(section, name);
   }
 
-  private static AgentConfig config(SettingsGroup root, List<ClusterSettings> clusters) {
+  private AgentConfig config(SettingsGroup root, List<ClusterSettings> clusters) {
     AgentConfig config =
         new AgentConfig(
             root.text("agent-id").orElseGet(AgentConfigFile::ownName),
             root.value("listen", ListenAddress::parse),
-            root.value("spool-directory", FilePaths::parse)
-                .orElse(Path.of(System.getProperty("java.io.tmpdir"))),
+            new StateFolder(Path.of("/"), environment)
+                .choose(path, root.value("spool-directory", FilePaths::parse)),
             clusters);
     boolean unused = root.has("console"); // a known name, whose content is not the agent's
     root.checkNames();

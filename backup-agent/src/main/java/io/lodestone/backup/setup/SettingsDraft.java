@@ -7,7 +7,6 @@ import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.settings.Durations;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,7 +40,6 @@ record SettingsDraft(
     Optional<Path> etcdBinary) {
   static final String HEADING =
       "# After a change: lodestone backup agent --check, then reload the agent.";
-  private static final Path LARGE_TEMPORARY = Path.of("/var/tmp");
 
   /** Where a secret of a cluster is kept, beside its settings. */
   static Path secretFile(Path settings, String cluster, String secret) {
@@ -68,9 +66,6 @@ record SettingsDraft(
   String toYaml() {
     List<String> lines = new ArrayList<>();
     lines.add(HEADING);
-    if (Files.isWritable(LARGE_TEMPORARY)) {
-      lines.add("spool-directory: " + LARGE_TEMPORARY + "    # /tmp is often in memory");
-    }
     lines.add("clusters:");
     lines.add("  " + quoted(name) + ":");
     addSource(lines);

@@ -139,6 +139,21 @@ final class RestartDuringOutageTest {
   }
 
   @Test
+  void uploadsJournalThatEarlierBuildLeftInTemporaryDirectory() throws Exception {
+    source.etcdctl("compact", Long.toString(stopDuringOutage()));
+    Path journal = DurableFiles.parent(journalFiles().get(0).toPath());
+    Path earlier = Path.of(System.getProperty("java.io.tmpdir")).resolve(journal.getFileName());
+    Files.move(journal, earlier);
+    agents.<Closeable>register(() -> DurableFiles.deleteTree(earlier));
+    bucket.line().heal();
+
+    startAgent("a");
+
+    assertUnbrokenUpTo(put("after"));
+    assertThat(earlier).isDirectoryNotContaining("glob:**.journal");
+  }
+
+  @Test
   void keepsChangesOfPrefixThroughStop() throws Exception {
     prefixSetting = "prefix: key";
     source.etcdctl("compact", Long.toString(stopDuringOutage()));

@@ -7,7 +7,6 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
@@ -95,8 +94,7 @@ public final class EtcdClusterSource implements RevisionSource {
   private ClusterRevisionStream open(
       Optional<Reason> base, long position, Collection<LeaseId> leases) throws IOException {
     ScratchDirectory scratch = ScratchDirectory.create(options.spoolDirectory(), "stream");
-    Path directory = scratch.path();
-    Spool spool = new Spool(directory, options.memoryBytes(), options.diskBytes());
+    Spool spool = new Spool(scratch, options.memoryBytes(), options.diskBytes());
     PolledClusterState polled = new PolledClusterState();
     ClusterStatePoller side = new ClusterStatePoller(connection, polled, options, clock);
     authListener.ifPresent(side::reportAuthChangesTo);
@@ -105,7 +103,7 @@ public final class EtcdClusterSource implements RevisionSource {
     }
     ResumingWatcher watcher =
         new ResumingWatcher(
-            connection, options, clock, directory, spool, polled, side, base, position);
+            connection, options, clock, scratch, spool, polled, side, base, position);
     String name = "cluster-" + Long.toHexString(connection.clusterId());
     ClusterRevisionStream stream =
         new ClusterRevisionStream(scratch, spool, decoder, watcher, side, name, position);

@@ -12,6 +12,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.files.BulkFiles;
+import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -102,7 +103,7 @@ final class PrefixSnapshotReader implements AutoCloseable {
 
   private static PrefixSnapshotReader fetchAt(PagedRange pages, long revision, Path directory)
       throws IOException {
-    Path file = Files.createTempFile(directory, "prefix-", ".base");
+    Path file = Files.createTempFile(PrivateFiles.createDirectories(directory), "prefix-", ".base");
     FileChannel values = BulkFiles.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
     boolean fetched = false;
     try {

@@ -135,7 +135,7 @@ final class PrefixStream implements RevisionStream {
     this.lastMark = position.at();
     this.listener = listener;
     this.directory = ScratchDirectory.create(options.spoolDirectory(), "prefix");
-    this.spool = new Spool(directory.path(), options.memoryBytes(), options.diskBytes());
+    this.spool = new Spool(directory, options.memoryBytes(), options.diskBytes());
   }
 
   @Override

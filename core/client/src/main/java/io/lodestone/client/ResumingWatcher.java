@@ -12,6 +12,7 @@ import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.StreamOrigin;
+import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -44,7 +45,7 @@ final class ResumingWatcher implements Runnable {
   private final EtcdConnection connection;
   private final FollowOptions options;
   private final Clock clock;
-  private final Path directory;
+  private final ScratchDirectory directory;
   private final Spool spool;
   private final PolledClusterState polled;
   private final ClusterStatePoller side;
@@ -94,7 +95,7 @@ final class ResumingWatcher implements Runnable {
       EtcdConnection connection,
       FollowOptions options,
       Clock clock,
-      Path directory,
+      ScratchDirectory directory,
       Spool spool,
       PolledClusterState polled,
       ClusterStatePoller side,
@@ -129,7 +130,7 @@ final class ResumingWatcher implements Runnable {
     } catch (IOException e) {
       spool.fail(
           new LodestoneException(
-              "cannot buffer changes in " + directory + ": " + e.getMessage(),
+              "cannot buffer changes in " + directory.path() + ": " + e.getMessage(),
               "give the spool a directory with free space",
               e));
     } catch (RuntimeException e) {
@@ -233,7 +234,7 @@ final class ResumingWatcher implements Runnable {
     baseAttempts++;
     SnapshotDownload download =
         new SnapshotDownload(connection, member(), base.origin(), options.progress(), clock);
-    Path file = directory.resolve("base-" + files++ + ".db");
+    Path file = directory.existingPath().resolve("base-" + files++ + ".db");
     SnapshotCapture begun =
         new SnapshotCapture(base, download, file, baseAttempts >= BASE_ATTEMPTS);
     capture = Optional.of(begun);

@@ -52,9 +52,9 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone replica promote --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
-      "  lodestone replica promote --data-dir /var/lib/replica --store-dir /var/lib/lodestone \\",
+      "  lodestone replica promote --data-dir /var/lib/replica --store-dir /var/lib/lodestone/m1 \\",
       "      --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
-      "  lodestone store --data-dir /var/lib/lodestone --listen-client-urls http://0.0.0.0:2379 ..."
+      "  lodestone store --data-dir /var/lib/lodestone/m1 --listen-client-urls http://0.0.0.0:2379 ..."
     })
 public final class ReplicaPromoteCommand implements Callable<Integer> {
   @Spec private CommandSpec command;

@@ -38,7 +38,7 @@ import picocli.CommandLine.Unmatched;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone store",
-      "  lodestone store --data-dir /var/lib/lodestone --listen-client-urls http://0.0.0.0:2379 \\",
+      "  lodestone store --data-dir /var/lib/lodestone/m1 --listen-client-urls http://0.0.0.0:2379 \\",
       "      --advertise-client-urls http://10.0.0.1:2379",
       "  lodestone store --config-file /etc/etcd.conf.yml"
     })

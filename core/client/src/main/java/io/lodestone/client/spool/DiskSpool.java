@@ -6,6 +6,7 @@ import io.lodestone.api.Quantities;
 import io.lodestone.revisions.files.BulkWork;
 import io.lodestone.revisions.files.DiskReserve;
 import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -36,7 +37,7 @@ final class DiskSpool implements AutoCloseable {
   private static final long FILE_BYTES = 16L << 20;
   private static final long SYNC_BYTES = 1 << 20;
 
-  private final Path directory;
+  private final ScratchDirectory directory;
   private final long limitBytes;
   private final AtomicLong bytes = new AtomicLong();
 
@@ -81,7 +82,7 @@ final class DiskSpool implements AutoCloseable {
     }
   }
 
-  DiskSpool(Path directory, long limitBytes) {
+  DiskSpool(ScratchDirectory directory, long limitBytes) {
     this.directory = directory;
     this.limitBytes = limitBytes;
   }
@@ -102,7 +103,7 @@ final class DiskSpool implements AutoCloseable {
           "the reader fell behind: "
               + Quantities.bytes(limitBytes)
               + " of changes are buffered in "
-              + directory,
+              + directory.path(),
           "let the reader catch up, or give the spool more space; then follow the cluster again");
     }
     openSegment();
@@ -118,7 +119,7 @@ final class DiskSpool implements AutoCloseable {
       unwritten = ByteBuffer.allocate(BUFFER_BYTES); // most spools never reach the disk
     }
     if (lastSegment == null) {
-      lastSegment = new Segment(directory.resolve("tail-" + nextFile++ + ".spool"));
+      lastSegment = new Segment(directory.existingPath().resolve("tail-" + nextFile++ + ".spool"));
       publishedBytes = 0;
       synchronized (segments) {
         segments.addLast(lastSegment);
@@ -147,7 +148,7 @@ final class DiskSpool implements AutoCloseable {
       unsyncedBytes += lastSegment.channel.write(part);
     }
     if (unsyncedBytes >= SYNC_BYTES) {
-      DiskReserve.requireRoom(directory, SYNC_BYTES);
+      DiskReserve.requireRoom(directory.existingPath(), SYNC_BYTES);
       unsyncedBytes = 0;
       if (BulkWork.isPaced()) {
         lastSegment.channel.force(false);

@@ -12,9 +12,9 @@ import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.LeaseGone;
 import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
@@ -69,7 +69,7 @@ public final class Spool implements AutoCloseable {
 
   private volatile long newestRevision;
 
-  public Spool(Path directory, long memoryLimit, long diskLimit) {
+  public Spool(ScratchDirectory directory, long memoryLimit, long diskLimit) {
     this.memoryLimit = memoryLimit;
     this.disk = new DiskSpool(directory, diskLimit);
   }

@@ -10,6 +10,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
+import io.lodestone.revisions.files.ScratchDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,12 +26,14 @@ class RevisionAssemblerTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
   @TempDir Path folder;
+  private ScratchDirectory scratch;
   private Spool spool;
   private RevisionAssembler assembler;
 
   @BeforeEach
   void start() throws Exception {
-    spool = new Spool(folder, 1 << 20, 1 << 20);
+    scratch = ScratchDirectory.create(folder, "spool");
+    spool = new Spool(scratch, 1 << 20, 1 << 20);
     assembler = new RevisionAssembler(spool);
     assembler.restartAfter(4);
   }
@@ -38,6 +41,7 @@ class RevisionAssemblerTest {
   @AfterEach
   void stop() throws Exception {
     spool.close();
+    scratch.close();
   }
 
   @Test

@@ -16,6 +16,8 @@ import io.lodestone.revisions.StreamItem.LeaseGone;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.ScratchDirectory;
 import io.lodestone.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,6 +33,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +45,34 @@ class SpoolTest {
   private static final long PLENTY = 1L << 40;
 
   @TempDir Path folder;
+  private ScratchDirectory scratch;
+
+  @BeforeEach
+  void makeScratch() throws IOException {
+    scratch = ScratchDirectory.create(folder, "spool");
+  }
+
+  @AfterEach
+  void deleteScratch() throws IOException {
+    scratch.close();
+  }
+
+  @Test
+  void keepsSpoolingAfterItsDirectoryIsDeleted() throws Exception {
+    try (Spool spool = new Spool(scratch, 0, PLENTY)) {
+      List<StreamItem> items = new ArrayList<>();
+      for (int main = 1; main <= 40; main++) {
+        if (main % 10 == 1) {
+          DurableFiles.deleteTree(scratch.path());
+        }
+        items.add(row(main, 0, 1 << 20));
+        spool.append(items.get(main - 1));
+        spool.publish();
+      }
+
+      assertThat(drain(spool)).isEqualTo(items);
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(longs = {0, 200, 5_000, PLENTY})
@@ -54,7 +86,7 @@ class SpoolTest {
             new LeaseState(new LeaseId(-3), 60, 59),
             new LeaseGone(new LeaseId(7)),
             row(6, 0, 600_000));
-    try (Spool spool = new Spool(folder, memory, PLENTY)) {
+    try (Spool spool = new Spool(scratch, memory, PLENTY)) {
       for (StreamItem item : items) {
         spool.append(item);
       }
@@ -70,7 +102,7 @@ class SpoolTest {
     Random random = new Random(seed);
     List<StreamItem> expected = new ArrayList<>();
     List<StreamItem> read = new ArrayList<>();
-    try (Spool spool = new Spool(folder, 20_000, PLENTY)) {
+    try (Spool spool = new Spool(scratch, 20_000, PLENTY)) {
       for (long main = 1; main <= 500; main++) {
         List<StreamItem> revision = revision(random, main);
         for (StreamItem item : revision) {
@@ -94,7 +126,7 @@ class SpoolTest {
 
   @Test
   void countsOnlyUnreadBytesAsWaiting() throws Exception {
-    try (Spool spool = new Spool(folder, 0, PLENTY)) {
+    try (Spool spool = new Spool(scratch, 0, PLENTY)) {
       spool.append(row(1, 0, 3_000));
       spool.append(row(2, 0, 1_000));
       spool.publish();
@@ -108,7 +140,7 @@ class SpoolTest {
 
   @Test
   void whatIsNotPublishedCannotBeRead() throws Exception {
-    try (Spool spool = new Spool(folder, 0, PLENTY)) {
+    try (Spool spool = new Spool(scratch, 0, PLENTY)) {
       spool.append(row(1, 0, 300_000));
       assertThat(poll(spool)).isEmpty();
 
@@ -123,7 +155,7 @@ class SpoolTest {
     PendingSnapshot base =
         new PendingSnapshot(
             Reason.COMPACTED, StreamOrigin.UNKNOWN, 1, 1, new CompletableFuture<>());
-    try (Spool spool = new Spool(folder, memory, PLENTY)) {
+    try (Spool spool = new Spool(scratch, memory, PLENTY)) {
       spool.append(row(1, 0, 10));
       spool.appendBase(base);
       spool.append(row(2, 0, 10));
@@ -137,22 +169,23 @@ class SpoolTest {
 
   @Test
   void filesThatWereReadAreDeletedAndTheirSpaceCountsAgain() throws Exception {
-    try (Spool spool = new Spool(folder, 0, 80L << 20)) {
+    try (Spool spool = new Spool(scratch, 0, 80L << 20)) {
       for (int main = 1; main <= 300; main++) {
         spool.append(row(main, 0, 1 << 20));
         spool.publish();
         assertThat(poll(spool)).isPresent();
       }
-      try (Stream<Path> files = Files.list(folder)) {
-        assertThat(files).hasSizeLessThanOrEqualTo(2);
+      try (Stream<Path> files = Files.list(scratch.path())) {
+        assertThat(files.filter(file -> file.toString().endsWith(".spool")))
+            .hasSizeLessThanOrEqualTo(2);
       }
     }
-    assertThat(folder).isEmptyDirectory();
+    assertThat(scratch.path()).isDirectoryNotContaining("glob:**.spool");
   }
 
   @Test
   void theLimitOfTheDiskIsAClearError() throws Exception {
-    try (Spool spool = new Spool(folder, 0, 1_000)) {
+    try (Spool spool = new Spool(scratch, 0, 1_000)) {
       spool.append(row(1, 0, 500));
 
       assertThatThrownBy(() -> spool.append(row(1, 1, 500)))
@@ -163,7 +196,7 @@ class SpoolTest {
 
   @Test
   void aFailureComesBehindWhatWasPublished() throws Exception {
-    try (Spool spool = new Spool(folder, PLENTY, PLENTY)) {
+    try (Spool spool = new Spool(scratch, PLENTY, PLENTY)) {
       spool.append(row(1, 0, 1));
       spool.publish();
       spool.fail(new LodestoneException("no more", ""));
@@ -175,10 +208,10 @@ class SpoolTest {
 
   @Test
   void aByteThatChangedOnDiskIsNoticed() throws Exception {
-    try (Spool spool = new Spool(folder, 0, PLENTY)) {
+    try (Spool spool = new Spool(scratch, 0, PLENTY)) {
       spool.append(row(1, 0, 1_000));
       spool.publish();
-      damage(folder.resolve("tail-0.spool"), 500);
+      damage(scratch.path().resolve("tail-0.spool"), 500);
 
       assertThatThrownBy(() -> poll(spool)).isInstanceOf(CorruptDataException.class);
     }
@@ -221,7 +254,8 @@ class SpoolTest {
   @Tag("slow")
   void stopsAtDiskReserveAndKeepsPublishedItems() throws Exception {
     try (SmallDisk disk = SmallDisk.make(folder, 40);
-        Spool spool = new Spool(disk.root(), 0, PLENTY)) {
+        ScratchDirectory small = ScratchDirectory.create(disk.root(), "spool");
+        Spool spool = new Spool(small, 0, PLENTY)) {
       List<StreamItem> published = new ArrayList<>();
       assertThatThrownBy(
               () -> {

@@ -61,6 +61,12 @@ public record JournalFolder(Path path, ContentCipher cipher, long limitBytes) {
         "lodestone-journal." + Sha256.of(ByteString.copyFromUtf8(backup)).hex().substring(0, 16));
   }
 
+  /** Returns the folder that the same backup has in another spool directory. */
+  public JournalFolder in(Path spoolDirectory) {
+    return new JournalFolder(
+        spoolDirectory.resolve(String.valueOf(path.getFileName())), cipher, limitBytes);
+  }
+
   /** Logs a failure of this journal that the backup survives. */
   public void warn(Exception failure, String message) {
     LOG.atWarn()
@@ -105,9 +111,7 @@ public record JournalFolder(Path path, ContentCipher cipher, long limitBytes) {
       return;
     }
     UserPrincipal owner = Files.getOwner(path, LinkOption.NOFOLLOW_LINKS);
-    // A container's user may have no name.
-    if (!owner.getName().equals(System.getProperty("user.name"))
-        && !owner.equals(Files.getOwner(Path.of("/proc/self")))) {
+    if (!PrivateFiles.isThisUser(owner)) {
       throw new IOException(path + " belongs to another user, " + owner.getName());
     }
   }

@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.files.BulkFiles;
+import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -90,7 +91,9 @@ final class LastRowOfEachKey implements AutoCloseable {
   /** Appends the rows in memory to the file, sorted by share. */
   private void spill() throws IOException {
     if (spool == null) {
-      Path file = Files.createTempFile(directory, "lodestone-rows-", ".tmp");
+      Path file =
+          Files.createTempFile(
+              PrivateFiles.createDirectories(directory), "lodestone-rows-", ".tmp");
       spool =
           BulkFiles.open(
               file,

@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,13 @@ public final class PrivateFiles {
 
   private static boolean isOpen(PosixFileAttributeView view) throws IOException {
     return view.readAttributes().permissions().stream().anyMatch(OTHERS::contains);
+  }
+
+  /** Whether this process runs as that user. A container's user may have no name. */
+  public static boolean isThisUser(UserPrincipal user) throws IOException {
+    Path process = Path.of("/proc/self");
+    return user.getName().equals(System.getProperty("user.name"))
+        || (Files.exists(process) && user.equals(Files.getOwner(process)));
   }
 
   /** Opens a file; if this creates the file, it is private. */

@@ -1,5 +1,7 @@
 package io.lodestone.revisions.files;
 
+import com.google.common.io.Closer;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -12,9 +14,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -31,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * directory's name contains an id of the process. With this id, a process recognizes its own
  * directories. It never opens their lock files, because closing such a file would release the lock.
  *
- * <p>Confined to one thread.
+ * <p>Thread-safe.
  */
 public final class ScratchDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
@@ -41,12 +46,42 @@ public final class ScratchDirectory implements AutoCloseable {
   private static final String PROCESS =
       HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
 
-  private final Path path;
-  private final FileChannel lock;
+  private final Path parent;
+  private final String purpose;
 
-  private ScratchDirectory(Path path, FileChannel lock) {
-    this.path = path;
-    this.lock = lock;
+  /** The directories that were made; the last one is in use. */
+  private final List<Locked> made = new ArrayList<>();
+
+  private boolean closed;
+
+  /** A directory, with its lock file and that file's identity. */
+  private record Locked(Path path, FileChannel lock, Optional<Object> lockKey)
+      implements Closeable {
+    /** After a cleaner has deleted the directory, any user may create one of the same name. */
+    boolean isIntact() throws IOException {
+      try {
+        return lockKey.isEmpty() || lockKey.equals(key(path.resolve(LOCK)));
+      } catch (NoSuchFileException | AccessDeniedException e) {
+        return false;
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      try (lock) {
+        if (Files.exists(path)
+            && (isIntact()
+                || PrivateFiles.isThisUser(Files.getOwner(path, LinkOption.NOFOLLOW_LINKS)))) {
+          deleteTree(path);
+        }
+      }
+    }
+  }
+
+  private ScratchDirectory(Path parent, String purpose, Locked first) {
+    this.parent = parent;
+    this.purpose = purpose;
+    made.add(first);
   }
 
   /** Makes a directory in the system's temporary directory. */
@@ -61,6 +96,10 @@ public final class ScratchDirectory implements AutoCloseable {
    * @param purpose the first part of the name, such as "drill"
    */
   public static ScratchDirectory create(Path parent, String purpose) throws IOException {
+    return new ScratchDirectory(parent, purpose, make(parent, purpose));
+  }
+
+  private static Locked make(Path parent, String purpose) throws IOException {
     PrivateFiles.createDirectories(parent);
     deleteAbandoned(parent);
     Path path = Files.createTempDirectory(parent, purpose + "-" + PROCESS + "-");
@@ -71,11 +110,17 @@ public final class ScratchDirectory implements AutoCloseable {
     try {
       FileLock unused = lock.lock();
       Files.move(unnamed, path.resolve(LOCK), StandardCopyOption.ATOMIC_MOVE);
+      return new Locked(path, lock, key(path.resolve(LOCK)));
     } catch (IOException e) {
       // Some network file systems have no locks. Abandoned directories are kept there.
       LOG.atDebug().setCause(e).addKeyValue("directory", path).log("cannot be locked");
+      return new Locked(path, lock, Optional.empty());
     }
-    return new ScratchDirectory(path, lock);
+  }
+
+  private static Optional<Object> key(Path file) throws IOException {
+    return Optional.ofNullable(
+        Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).fileKey());
   }
 
   private static void deleteAbandoned(Path parent) throws IOException {
@@ -134,17 +179,31 @@ public final class ScratchDirectory implements AutoCloseable {
     Files.deleteIfExists(directory);
   }
 
-  public Path path() {
-    return path;
+  public synchronized Path path() {
+    return made.get(made.size() - 1).path();
+  }
+
+  /**
+   * Returns the directory for a new file. If it has vanished, this makes another, with a new name.
+   * Call it in a process that runs for days, since systemd deletes old temporary directories.
+   */
+  public synchronized Path existingPath() throws IOException {
+    Locked last = made.get(made.size() - 1);
+    if (!closed && !(Files.isDirectory(last.path()) && last.isIntact())) {
+      made.add(make(parent, purpose));
+      LOG.atInfo()
+          .addKeyValue("directory", last.path())
+          .log("a temporary directory has vanished; made a new one");
+    }
+    return path();
   }
 
   /** Deletes the directory with its content. */
   @Override
-  public void close() throws IOException {
-    try (lock) {
-      if (Files.exists(path)) {
-        deleteTree(path);
-      }
+  public synchronized void close() throws IOException {
+    closed = true;
+    try (Closer all = Closer.create()) {
+      made.forEach(all::register);
     }
   }
 }

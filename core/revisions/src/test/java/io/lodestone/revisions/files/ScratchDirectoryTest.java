@@ -25,6 +25,20 @@ final class ScratchDirectoryTest {
   }
 
   @Test
+  void replacesVanishedDirectoryAndIgnoresOneThatTookItsName() throws IOException {
+    try (ScratchDirectory directory = ScratchDirectory.create(parent, "stream")) {
+      Path first = directory.path();
+      assertThat(directory.existingPath()).isEqualTo(first);
+
+      DurableFiles.deleteTree(first);
+      Files.createFile(Files.createDirectory(first).resolve("lodestone-in-use.lock"));
+
+      assertThat(directory.existingPath()).isDirectory().isNotEqualTo(first);
+    }
+    assertThat(parent).isEmptyDirectory();
+  }
+
+  @Test
   void closingDeletesItWithEverythingInIt() throws IOException {
     try (ScratchDirectory directory = ScratchDirectory.create(parent, "drill")) {
       Files.createDirectories(directory.path().resolve("store").resolve("deep"));
