@@ -113,9 +113,10 @@ spec:
                         maxLength: 2048
                         type: string
                         x-kubernetes-validations:
-                        - message: must begin with s3:// or minio:// or azure://
-                          rule: self.startsWith('s3://') || self.startsWith('minio://')
-                            || self.startsWith('azure://')
+                        - message: must begin with s3:// or the scheme of another
+                            object store
+                          rule: self.contains('://') && !self.startsWith('file:')
+                            && !self.startsWith('http')
                       credentialsSecret:
                         description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
                           and with ca.crt if the object store has a private authority.

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.objects.ClientEnvironment;
+import io.lodestone.repository.objects.StorageBackends;
 import io.lodestone.restore.machine.AgentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
@@ -22,12 +24,10 @@ import org.slf4j.LoggerFactory;
 public final class AgentVariables {
   /** Each group comes from one place, so that one login's token never joins another's keys. */
   private static final List<String> GROUPS =
-      List.of(
-          "(AWS|MINIO)_(ACCESS_KEY|SECRET|SESSION_TOKEN|PROFILE|ROLE_ARN|WEB_IDENTITY).*",
-          "AWS_ENDPOINT_URL(_S3)?",
-          "AZURE_STORAGE_(KEY|SAS_TOKEN|CONNECTION_STRING)",
-          "(VAULT|BAO)_TOKEN(_FILE)?",
-          "(?i)(https?|no)_proxy");
+      Stream.concat(
+              StorageBackends.all().stream().flatMap(backend -> backend.variableGroups().stream()),
+              Stream.of("(VAULT|BAO)_TOKEN(_FILE)?", "(?i)(https?|no)_proxy"))
+          .toList();
 
   private final Map<String, String> own;
   private final Map<String, String> added;

@@ -14,7 +14,10 @@ import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.RepositorySpec;
 import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.objects.KeyNames;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.objects.StorageBackend;
+import io.lodestone.repository.objects.StorageBackends;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,29 +117,30 @@ public final class References {
   }
 
   public AccessSettings repository(RepositorySpec spec) throws IOException {
-    if (!ObjectStores.isRemote(spec.address()) || OWN_AUTHORITY.matcher(spec.address()).find()) {
+    Optional<StorageBackend> backend = StorageBackends.of(spec.address());
+    if (backend.isEmpty() && spec.address().contains("://")) {
+      ObjectStores.check(spec.address()); // Its hint suggests the address that was meant.
+    }
+    if (backend.isEmpty() || OWN_AUTHORITY.matcher(spec.address()).find()) {
       throw new InvalidConfigException(
           "the repository's address refers to a file in the operator's pod",
-          "use s3://, minio:// or azure://, and put the CA into the credentials Secret as ca.crt");
+          "use "
+              + StorageBackends.describeSchemes()
+              + ", and put the CA into the credentials Secret as ca.crt");
     }
     Map<String, SecretEntry> files = new HashMap<>();
-    boolean azure = spec.address().strip().startsWith("azure://");
+    KeyNames keys = backend.get().keyNames();
     if (spec.credentialsSecret().isPresent()) {
       Secret credentials = require(Secret.class, spec.credentialsSecret().get());
-      files.put(
-          "access-key-file",
-          secrets.require(credentials, azure ? "AZURE_STORAGE_ACCOUNT" : "AWS_ACCESS_KEY_ID"));
-      files.put(
-          "secret-key-file",
-          secrets.require(
-              credentials, azure ? azureSecretName(credentials) : "AWS_SECRET_ACCESS_KEY"));
+      files.put("access-key-file", secrets.require(credentials, keys.access()));
+      files.put("secret-key-file", secrets.require(credentials, secretName(keys, credentials)));
       secrets
           .find(credentials, "ca.crt")
           .ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
-    } else if (azure) {
+    } else if (!backend.get().takesMachineIdentity()) {
       throw new InvalidConfigException(
-          "a repository in Azure has no credentialsSecret",
-          "specify a Secret with AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY");
+          "a repository at " + backend.get().scheme() + ":// has no credentialsSecret",
+          "specify a Secret with " + keys);
     } else {
       identity.require(namespace, "the repository has no credentialsSecret", "specify a Secret");
     }
@@ -146,10 +150,13 @@ public final class References {
     return new AccessSettings(Map.of("address", spec.address().strip()), files);
   }
 
-  private static String azureSecretName(Secret credentials) {
-    return credentials.getData().containsKey("AZURE_STORAGE_SAS_TOKEN")
-        ? "AZURE_STORAGE_SAS_TOKEN"
-        : "AZURE_STORAGE_KEY";
+  /** The usual name counts only if the Secret has none of the others. */
+  private static String secretName(KeyNames keys, Secret credentials) {
+    return keys.secrets().stream()
+        .skip(1)
+        .filter(credentials.getData()::containsKey)
+        .findFirst()
+        .orElse(keys.secrets().get(0));
   }
 
   /** There is no {@code command}: it would run with the operator's rights. */

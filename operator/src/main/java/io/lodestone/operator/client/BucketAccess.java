@@ -1,7 +1,10 @@
 package io.lodestone.operator.client;
 
 import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.repository.objects.KeyNames;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.objects.StorageBackend;
+import io.lodestone.repository.objects.StorageBackends;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
@@ -25,61 +28,34 @@ public record BucketAccess(String address, Map<String, String> credentials) {
   private static final Pattern CA_OPTION = Pattern.compile("(?<=[?&])cacert=([^&]*)&?");
 
   public static BucketAccess of(String given, SettingsLocation shell) throws IOException {
-    if (!ObjectStores.isRemote(given)) {
-      throw new InvalidConfigException(
-          "the operator cannot reach the folder " + given,
-          "use an s3://, minio:// or azure:// address");
-    }
+    StorageBackend backend =
+        StorageBackends.of(given)
+            .orElseThrow(
+                () ->
+                    new InvalidConfigException(
+                        "the operator cannot reach the folder " + given,
+                        "use an " + StorageBackends.describeSchemes() + " address"));
     Matcher option = CA_OPTION.matcher(given.strip());
     Optional<String> authority =
         option.find()
             ? Optional.of(URLDecoder.decode(option.group(1), StandardCharsets.UTF_8))
             : shell.variable("AWS_CA_BUNDLE");
-    String address = option.replaceFirst("").replaceFirst("[?&]$", "");
-    if (address.startsWith("s3://")) {
-      address =
-          withDefault(
-              address,
-              "region",
-              shell.variable("AWS_REGION").or(() -> shell.variable("AWS_DEFAULT_REGION")));
-      address =
-          withDefault(
-              address,
-              "endpoint",
-              shell.variable("AWS_ENDPOINT_URL_S3").or(() -> shell.variable("AWS_ENDPOINT_URL")));
-    }
+    String address =
+        backend.withDefaults(
+            option.replaceFirst("").replaceFirst("[?&]$", ""), shell.environment());
     ObjectStores.check(address);
-    Map<String, String> values = new TreeMap<>(keys(address, shell).orElse(Map.of()));
+    Map<String, String> values =
+        new TreeMap<>(
+            backend.lastingKeys(shell.environment()).map(backend::asVariables).orElse(Map.of()));
     if (!values.isEmpty() && authority.isPresent()) {
       values.put("ca.crt", TextFile.read(FilePaths.parse(authority.get())));
     }
     return new BucketAccess(address, Map.copyOf(values));
   }
 
-  private static String withDefault(String address, String option, Optional<String> value) {
-    return value.isEmpty() || address.matches(".*[?&]" + option + "=.*")
-        ? address
-        : address + (address.contains("?") ? "&" : "?") + option + "=" + value.get().strip();
-  }
-
-  private static Optional<Map<String, String>> keys(String address, SettingsLocation shell) {
-    if (address.startsWith("azure://")) {
-      return pair(shell, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_KEY")
-          .or(() -> pair(shell, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_SAS_TOKEN"));
-    }
-    return pair(shell, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
-        .filter(any -> shell.variable("AWS_SESSION_TOKEN").isEmpty());
-  }
-
-  private static Optional<Map<String, String>> pair(
-      SettingsLocation shell, String id, String secret) {
-    return shell
-        .variable(id)
-        .flatMap(
-            first ->
-                shell
-                    .variable(secret)
-                    .map(second -> Map.of(id, first.strip(), secret, second.strip())));
+  /** The names of the keys in the Secret. */
+  KeyNames keyNames() {
+    return StorageBackends.of(address).orElseThrow().keyNames();
   }
 
   /** Returns the address without its options. */

@@ -27,13 +27,7 @@ record RepositorySecrets(StatefulSetClient client, String prefix, BucketAccess b
 
   /** Returns the spec for a manifest whose Secrets the user creates, and says how to. */
   RepositorySpec describe(boolean encrypted) {
-    client.say(
-        "create the Secret "
-            + credentialsName()
-            + " with "
-            + (bucket.address().startsWith("azure:")
-                ? "AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY"
-                : "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
+    client.say("create the Secret " + credentialsName() + " with " + bucket.keyNames());
     if (encrypted) {
       client.say(
           "create the Secret "
@@ -81,7 +75,9 @@ record RepositorySecrets(StatefulSetClient client, String prefix, BucketAccess b
       client.say("using the credentials in the Secret " + credentialsName());
     } else if (bucket.credentials().isEmpty()) {
       client.say(
-          "this shell has no long-lived keys, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, so the operator's own identity is used");
+          "this shell has no long-lived keys, such as "
+              + bucket.keyNames()
+              + ", so the operator's own identity is used");
       return Optional.empty();
     } else {
       client.putSecret(credentialsName(), bucket.credentials());

@@ -15,9 +15,8 @@ public record RepositorySpec(
         @Required
         @Size(max = 2048)
         @ValidationRule(
-            value =
-                "self.startsWith('s3://') || self.startsWith('minio://') || self.startsWith('azure://')",
-            message = "must begin with s3:// or minio:// or azure://")
+            value = "self.contains('://') && !self.startsWith('file:') && !self.startsWith('http')",
+            message = "must begin with s3:// or the scheme of another object store")
         String address,
     @JsonPropertyDescription(
             "A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and with ca.crt if the"

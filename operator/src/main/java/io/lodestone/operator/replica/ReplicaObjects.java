@@ -85,9 +85,11 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
 
   /**
    * @param flags those for the source or the repository, and for the copies' own TLS
+   * @param keys those of the repository's store, which a copy gets as variables
    * @param loginVersion changes with the password, which a copy reads at its start only
    */
-  StatefulSet statefulSet(PodTemplates templates, AccessSettings flags, String loginVersion) {
+  StatefulSet statefulSet(
+      PodTemplates templates, AccessSettings flags, List<SecretEntry> keys, String loginVersion) {
     PodTemplateSpec pod =
         templates.running(arguments(flags), owned.labels(), flags.files().values());
     pod.setMetadata(
@@ -96,11 +98,7 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
             .addToAnnotations(LodestoneResource.GROUP + "/login-version", loginVersion)
             .build());
     pod.getSpec().setAutomountServiceAccountToken(false);
-    resource
-        .getSpec()
-        .standby()
-        .flatMap(standby -> standby.repository().credentialsSecret())
-        .ifPresent(secret -> addCredentials(pod, secret));
+    keys.forEach(key -> addVariable(pod, key));
     PodTemplates.mount(pod, PodTemplates.DATA_VOLUME, PodTemplates.DATA);
     // A copy serves serializable reads and watches also while its source is away.
     PodTemplates.container(pod)
@@ -182,17 +180,15 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
     flags.put("from-repository", Objects.requireNonNull(flags.remove("address")));
   }
 
-  private static void addCredentials(PodTemplateSpec pod, String secret) {
-    for (String name : List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")) {
-      PodTemplates.container(pod)
-          .getEnv()
-          .add(
-              new EnvVarBuilder()
-                  .withName(name)
-                  .withNewValueFrom()
-                  .withNewSecretKeyRef(name, secret, false)
-                  .endValueFrom()
-                  .build());
-    }
+  private static void addVariable(PodTemplateSpec pod, SecretEntry entry) {
+    PodTemplates.container(pod)
+        .getEnv()
+        .add(
+            new EnvVarBuilder()
+                .withName(entry.key())
+                .withNewValueFrom()
+                .withNewSecretKeyRef(entry.key(), entry.secret(), false)
+                .endValueFrom()
+                .build());
   }
 }

@@ -119,10 +119,11 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
       StatefulSet running = references.require(StatefulSet.class, objects.name());
       return objects.owned().apply(objects.keepingPodsOf(running));
     }
-    AccessSettings flags =
-        repository.isPresent()
-            ? withoutKeys(references.repository(repository.get()))
-            : members.orElseThrow();
+    AccessSettings access =
+        repository.isPresent() ? references.repository(repository.get()) : members.orElseThrow();
+    AccessSettings flags = repository.isPresent() ? withoutKeys(access) : access;
+    List<SecretEntry> keys =
+        List.copyOf(Maps.difference(access.files(), flags.files()).entriesOnlyOnLeft().values());
     String loginVersion =
         repository
             .map(RepositorySpec::credentialsSecret)
@@ -138,6 +139,7 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
             objects.statefulSet(
                 operator.pods(),
                 withServerTls(flags, ofCopies, resource, references),
+                keys,
                 loginVersion));
   }
 

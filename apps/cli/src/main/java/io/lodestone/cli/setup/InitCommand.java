@@ -29,8 +29,8 @@ import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.operator.client.StatefulSetSetup;
 import io.lodestone.repository.RetentionPolicy;
-import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.objects.StorageBackends;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.BufferedReader;
@@ -370,13 +370,9 @@ public final class InitCommand implements Callable<Integer> {
     slack.ifPresent(url -> UsageErrors.in("--slack", () -> setup.notifying(SLACK, url)));
     ping.ifPresent(url -> UsageErrors.in("--ping", () -> setup.notifying(PING, url)));
     program.ifPresent(setup::notifying);
-    if (address.strip().startsWith("azure:")) {
-      credentials(location, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_KEY")
-          .or(() -> credentials(location, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_SAS_TOKEN"))
-          .ifPresent(setup::withCredentials);
-    } else if (ObjectStores.isRemote(address)) {
-      lastingCredentials(location).ifPresent(setup::withCredentials);
-    }
+    StorageBackends.of(address)
+        .flatMap(backend -> backend.lastingKeys(location.environment()))
+        .ifPresent(setup::withCredentials);
     return setup;
   }
 
@@ -397,24 +393,6 @@ public final class InitCommand implements Callable<Integer> {
               + "specify the cluster with --endpoints and its TLS options, or select a member on"
               + " this machine with --installation. For etcd in Kubernetes, pass --statefulset NAMESPACE/NAME");
     }
-  }
-
-  /** Those of the environment, unless they run out. */
-  private Optional<ObjectStoreCredentials> lastingCredentials(SettingsLocation location) {
-    if (location.variable("AWS_SESSION_TOKEN").isPresent()) {
-      say(
-          "warning: these credentials are temporary, so they are not saved; give the agent"
-              + " a role or long-lived keys");
-      return Optional.empty();
-    }
-    return credentials(location, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
-  }
-
-  private static Optional<ObjectStoreCredentials> credentials(
-      SettingsLocation location, String access, String secret) {
-    return location
-        .variable(access)
-        .flatMap(id -> location.variable(secret).map(key -> new ObjectStoreCredentials(id, key)));
   }
 
   private void print(MachineSetup machines, BackupSetup.Result result, boolean isFound) {

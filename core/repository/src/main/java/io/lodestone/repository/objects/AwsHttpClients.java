@@ -42,8 +42,12 @@ public final class AwsHttpClients implements SdkHttpService {
     return builder(Optional.empty(), proxy("https").or(() -> proxy("http")));
   }
 
-  static Apache5HttpClient.Builder forBucket(BucketAddress address) {
-    return builder(address.caFile(), proxy(address.endpoint().map(URI::getScheme).orElse("https")));
+  /**
+   * @param caFile the only authority to trust; empty for those of the machine
+   * @param endpoint empty for AWS itself
+   */
+  public static Apache5HttpClient.Builder forBucket(Optional<Path> caFile, Optional<URI> endpoint) {
+    return builder(caFile, proxy(endpoint.map(URI::getScheme).orElse("https")));
   }
 
   private static Apache5HttpClient.Builder builder(

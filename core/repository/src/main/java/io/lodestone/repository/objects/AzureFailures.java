@@ -34,13 +34,13 @@ final class AzureFailures {
     String code = code(response);
     String message = ("cannot " + action + ": the server answered " + status + " " + code).strip();
     boolean passes =
-        S3Failures.isTransientServerError(status)
+        ServerFailures.isTransientServerError(status)
             || status < 300
             || status == 408
             || status == 429
             || code.equals("Md5Mismatch");
     return passes
-        ? new UnreachableStoreException(message, S3Failures.hintToWait(code, status), null, status)
+        ? ServerFailures.temporary(message, status, code, null)
         : new RefusedStoreException(message, hint(status, code), null);
   }
 

@@ -62,7 +62,7 @@ final class AzureObjectStore implements ObjectStore {
     return "azure://"
         + address.container()
         + "/"
-        + BucketAddress.written(address.prefix())
+        + AddressText.written(address.prefix())
         + "?account="
         + account.name()
         + (account.isInPublicCloud() ? "" : "&endpoint=" + account.endpoint());
@@ -217,7 +217,7 @@ final class AzureObjectStore implements ObjectStore {
         Thread.currentThread().interrupt(); // the SDK has cleared the flag
       }
       // The SDK has no common class for failed connections, timeouts and truncated responses.
-      throw S3Failures.unreachable(
+      throw ServerFailures.unreachable(
           action + " in " + location(), "write the endpoint with http://", e);
     }
   }

@@ -514,7 +514,7 @@ public final class MinioObjectStore implements ObjectStore {
     if (e instanceof InvalidResponseException && page.find()) {
       return S3Failures.refused(where, Integer.parseInt(page.group(1)), "", e);
     }
-    return S3Failures.unreachable(where, "add ?tls=false to the address", e);
+    return ServerFailures.unreachable(where, "add ?tls=false to the address", e);
   }
 
   private static boolean isMissing(ErrorResponseException e) {

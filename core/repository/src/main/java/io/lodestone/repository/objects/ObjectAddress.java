@@ -54,13 +54,7 @@ public record ObjectAddress(String folder, String name) {
   }
 
   private static String prefix(String address) {
-    if (address.startsWith(ObjectStores.AZURE)) {
-      return AzureAddress.parse(address).prefix();
-    }
-    return (address.startsWith("s3://")
-            ? BucketAddress.ofS3(address)
-            : BucketAddress.ofMinio(address))
-        .prefix();
+    return StorageBackends.parse(address).map(StoreAddress::prefix).orElse("");
   }
 
   private static String withoutOptions(String address) {

@@ -12,7 +12,6 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Opens a store from an address:
@@ -29,10 +28,6 @@ import java.util.stream.Stream;
  * <p><b>Supported API.</b>
  */
 public final class ObjectStores {
-  static final String AZURE = "azure://";
-
-  private static final String S3 = "s3://";
-  private static final String MINIO = "minio://";
   private static final String FILE = "file:";
   private static final int PAGE_KEYS = 1_000;
 
@@ -42,10 +37,11 @@ public final class ObjectStores {
    */
   private static final Pattern ALMOST_REMOTE =
       Pattern.compile(
-          "(?i)(s3|minio|azure|https?|arn:aws[a-z-]*:s3):|(s3|minio|azure)//|[^/.:][^/:]*:.*@");
+          "(?i)(%1$s|https?|arn:aws[a-z-]*:s3):|(%1$s)//|[^/.:][^/:]*:.*@"
+              .formatted(StorageBackends.schemePattern()));
 
   private static final Pattern MISTYPED =
-      Pattern.compile("(?i)(s3|minio|azure)(?:a|n)?(?::/*|//+)([^/].*)");
+      Pattern.compile("(?i)(" + StorageBackends.schemePattern() + ")(?:a|n)?(?::/*|//+)([^/].*)");
 
   private ObjectStores() {}
 
@@ -61,21 +57,17 @@ public final class ObjectStores {
   /** Refuses an address that cannot be parsed, as opening the store would. */
   public static void check(String text) {
     String address = text.strip();
-    if (address.startsWith(S3)) {
-      BucketAddress unused = BucketAddress.ofS3(address);
-    } else if (address.startsWith(MINIO)) {
-      BucketAddress unused = BucketAddress.ofMinio(address);
-    } else if (address.startsWith(AZURE)) {
-      AzureAddress unused = AzureAddress.parse(address);
-    } else if (address.isEmpty()
+    if (StorageBackends.parse(address).isPresent()) {
+      return;
+    }
+    if (address.isEmpty()
         || (address.contains("://") && !address.startsWith(FILE + "///"))
         || ALMOST_REMOTE.matcher(address).lookingAt()) {
       throw new LodestoneException(
           "'" + RedactedAddresses.address(address) + "' is not a repository address",
           hint(address));
-    } else {
-      Path unused = localPath(address);
     }
+    Path unused = localPath(address);
   }
 
   /** A hint that repeats the address as it was meant, if that is plain and shows no secret. */
@@ -88,8 +80,7 @@ public final class ObjectStores {
     boolean harmless = RedactedAddresses.address(address).equals(address);
     return mistyped.matches() && harmless
         ? "did you mean " + mistyped.group(1).toLowerCase(Locale.ROOT) + "://" + mistyped.group(2)
-        : "use a path, s3://bucket/prefix, s3://bucket/prefix?endpoint=https://host:port, minio://host:port/bucket/prefix or"
-            + " azure://container/prefix";
+        : "use a path, " + StorageBackends.describeExamples();
   }
 
   /**
@@ -98,7 +89,7 @@ public final class ObjectStores {
    */
   public static String asOf(String text, Instant time) {
     String address = text.strip();
-    if (!address.startsWith(S3) && !address.startsWith(MINIO)) {
+    if (StorageBackends.parse(address).filter(StoreAddress::takesPastTime).isEmpty()) {
       throw new LodestoneException(
           RedactedAddresses.address(address) + " cannot be read as it was at another time",
           "that needs a versioned S3 bucket; roll back other stores with their own tools");
@@ -110,7 +101,7 @@ public final class ObjectStores {
 
   /** Whether the store at this address is reached over a network. */
   public static boolean isRemote(String address) {
-    return Stream.of(S3, MINIO, AZURE).anyMatch(address.strip()::startsWith);
+    return StorageBackends.of(address).isPresent();
   }
 
   /** Takes these credentials, or else those in the environment. */
@@ -133,67 +124,34 @@ public final class ObjectStores {
       Function<Supplier<ObjectStore>, ObjectStore> client) {
     String address = text.strip();
     check(address);
-    if (address.startsWith(S3)) {
-      BucketAddress bucket = BucketAddress.ofS3(address);
-      return bucket.asOf().isPresent()
-          ? past(bucket, credentials)
-          : completed(
-              bucket, credentials, client, keys -> new S3ObjectStore(bucket, credentials, keys));
+    Optional<StoreAddress> remote = StorageBackends.parse(address);
+    if (remote.isEmpty()) {
+      return new FileObjectStore(localPath(address));
     }
-    if (address.startsWith(MINIO)) {
-      BucketAddress bucket = BucketAddress.ofMinio(address);
-      return bucket.asOf().isPresent()
-          ? past(bucket, credentials.or(() -> Optional.of(MinioObjectStore.keysOfEnvironment())))
-          : completed(
-              bucket, credentials, client, keys -> new MinioObjectStore(bucket, credentials, keys));
+    StoreAddress place = remote.get();
+    Optional<ObjectStore> past = place.past(credentials, PAGE_KEYS);
+    if (past.isPresent()) {
+      // The past does not change, and each listing of it has to pass all later versions.
+      return ReadCachingStore.forReport(new ResumingStore(past.get()));
     }
-    if (address.startsWith(AZURE)) {
-      AzureAddress container = AzureAddress.parse(address);
-      AzureAccount account = AzureAccount.of(container, credentials, ClientEnvironment.variables());
-      IntFunction<ObjectStore> clients = keys -> new AzureObjectStore(container, account, keys);
-      return new ResumingStore(
-          new CheckableBucket(
-              client.apply(() -> clients.apply(PAGE_KEYS)),
-              clients,
-              Optional.empty(),
-              credentials));
-    }
-    return new FileObjectStore(localPath(address));
-  }
-
-  private static ObjectStore past(
-      BucketAddress bucket, Optional<ObjectStoreCredentials> credentials) {
-    // The past does not change, and each listing of it has to pass all later versions.
-    return ReadCachingStore.forReport(
-        new ResumingStore(new PastBucket(bucket, credentials, PAGE_KEYS)));
-  }
-
-  private static ObjectStore completed(
-      BucketAddress bucket,
-      Optional<ObjectStoreCredentials> credentials,
-      Function<Supplier<ObjectStore>, ObjectStore> connector,
-      IntFunction<ObjectStore> clients) {
-    ObjectStore client = connector.apply(() -> clients.apply(PAGE_KEYS));
+    IntFunction<ObjectStore> clients = place.clients(credentials);
+    ObjectStore connected = client.apply(() -> clients.apply(PAGE_KEYS));
     ObjectStore resuming =
-        new ResumingStore(new CheckableBucket(client, clients, Optional.of(bucket), credentials));
-    return bucket.conditionalWrites() ? resuming : new BallotStore(resuming);
+        new ResumingStore(new CheckableBucket(connected, clients, place, credentials));
+    return place.conditionalWrites() ? resuming : new BallotStore(resuming);
   }
 
   /**
-   * Whether opening {@code address} would send Azure's credentials to an account or endpoint that
-   * it names, and that {@code known} does not.
+   * Whether opening {@code address} would send this machine's credentials to an account or endpoint
+   * that it names, and that {@code known} does not.
    */
   public static boolean namesOtherAccount(String address, String known) {
-    if (!address.strip().startsWith(AZURE)) {
-      return false;
-    }
-    AzureAddress named = AzureAddress.parse(address);
-    Optional<AzureAddress> here =
-        Optional.of(known).filter(any -> any.startsWith(AZURE)).map(AzureAddress::parse);
-    return (named.account().isPresent()
-            && !named.account().equals(here.flatMap(AzureAddress::account)))
-        || (named.endpoint().isPresent()
-            && !named.endpoint().equals(here.flatMap(AzureAddress::endpoint)));
+    Optional<StoreAddress> named = StorageBackends.parse(address);
+    boolean sameBackend = StorageBackends.of(address).equals(StorageBackends.of(known));
+    return named.isPresent()
+        && named
+            .get()
+            .namesOtherAccount(sameBackend ? StorageBackends.parse(known) : Optional.empty());
   }
 
   /** The folder that the address names, if it is on this machine. */

@@ -19,7 +19,7 @@ final class OverloadRecorder implements ExecutionInterceptor {
   @Override
   public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {
     int status = context.httpResponse().statusCode();
-    if (S3Failures.isOverload(status)) {
+    if (ServerFailures.isOverload(status)) {
       last = new Answer(status, System.nanoTime());
     }
   }

@@ -209,9 +209,7 @@ final class ReconnectingStore implements ObjectStore {
 
   /** The other clients give up within the patience, and so report an overload themselves. */
   private static OptionalInt overloadSince(ObjectStore client, long nanos) {
-    return client instanceof S3ObjectStore s3
-        ? s3.overloads().statusSince(nanos)
-        : OptionalInt.empty();
+    return client instanceof ReportsOverload busy ? busy.overloadSince(nanos) : OptionalInt.empty();
   }
 
   private <T> void attempt(ObjectStore client, Request<T> request, CompletableFuture<T> answer) {

@@ -1,16 +1,11 @@
 package io.lodestone.repository.objects;
 
-import com.google.common.base.Throwables;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.settings.HttpProxy;
 import java.net.HttpURLConnection;
-import java.security.cert.CertificateException;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import javax.net.ssl.SSLException;
 
 /**
  * Turns error responses of an S3 server into exceptions, with a hint for the user. Both S3 clients
@@ -36,11 +31,7 @@ final class S3Failures {
   private static final int CONFLICT = 409;
   private static final int REDIRECTION = 300;
   private static final int TEMPORARY_REDIRECT = 307;
-  private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
-  private static final int VERSION_NOT_SUPPORTED = 505;
-  private static final int INSUFFICIENT_STORAGE = 507;
-  private static final int SERVICE_UNAVAILABLE = 503;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int REQUEST_TIMEOUT = 408;
 
@@ -86,17 +77,12 @@ final class S3Failures {
 
   private S3Failures() {}
 
-  /** Whether the status says that the server is too busy, or limits the rate of requests. */
-  static boolean isOverload(int status) {
-    return status == SERVICE_UNAVAILABLE || status == TOO_MANY_REQUESTS;
-  }
-
   private static boolean isTransient(int status, String code) {
     if (TRY_AGAIN.contains(code) || code.contains("Throttl")) {
       return true;
     }
     return !GIVE_UP.contains(code)
-        && (isTransientServerError(status)
+        && (ServerFailures.isTransientServerError(status)
             || status < REDIRECTION
             || status == TEMPORARY_REDIRECT
             || status == TOO_MANY_REQUESTS
@@ -111,11 +97,6 @@ final class S3Failures {
         || code.startsWith("ExistingObjectIs");
   }
 
-  /** Whether the status is a 5xx, other than those for a feature that the server lacks. */
-  static boolean isTransientServerError(int status) {
-    return status >= SERVER_ERROR && status != NOT_IMPLEMENTED && status != VERSION_NOT_SUPPORTED;
-  }
-
   /**
    * The failure to throw for an error response of the server.
    *
@@ -126,7 +107,7 @@ final class S3Failures {
     String message = ("cannot " + action + ": the server answered " + status + " " + code).strip();
     boolean notImplemented = status == NOT_IMPLEMENTED || code.equals("NotImplemented");
     return isTransient(status, code)
-        ? new UnreachableStoreException(message, hintToWait(code, status), cause, status)
+        ? ServerFailures.temporary(message, status, code, cause)
         : new RefusedStoreException(
             message,
             notImplemented ? hintForMissingFeature(action) : hint(code, status),
@@ -154,69 +135,6 @@ final class S3Failures {
   static LodestoneException noCredentials(String action, String hint, Exception cause) {
     return new RefusedStoreException(
         "cannot " + action + ": no credentials were found", hint, cause);
-  }
-
-  /**
-   * @param withoutTls how the address is written for a server without TLS
-   */
-  static UnreachableStoreException unreachable(String action, String withoutTls, Exception cause) {
-    List<Throwable> causes = Throwables.getCausalChain(cause);
-    if (causes.stream().anyMatch(S3Failures::isPlainHttp)) {
-      return new UnreachableStoreException(
-          "cannot " + action + ": the server does not speak TLS",
-          "if it serves plain HTTP, " + withoutTls,
-          cause);
-    }
-    if (causes.stream().anyMatch(S3Failures::isRefusedProxyLogin)) {
-      return new UnreachableStoreException(
-          "cannot " + action + ": the proxy wants a valid login", HttpProxy.LOGIN_HINT, cause);
-    }
-    return new UnreachableStoreException(
-        "cannot " + action + ": the server does not answer (" + cause.getMessage() + ")",
-        causes.stream().anyMatch(CertificateException.class::isInstance)
-            ? "check the server's certificate; for a private CA, add cacert=FILE to the address"
-            : "check the endpoint, the network, and whether the server uses TLS",
-        cause);
-  }
-
-  /** MinIO's client has only messages for it: one with TLS, and one without. */
-  private static boolean isRefusedProxyLogin(Throwable failure) {
-    String message = String.valueOf(failure.getMessage());
-    return message.contains("Failed to authenticate with proxy")
-        || message.contains("Response code: 407");
-  }
-
-  /** The JDK has two messages, and no exception class, for an answer that is not a TLS record. */
-  private static boolean isPlainHttp(Throwable failure) {
-    return failure instanceof SSLException
-        && String.valueOf(failure.getMessage())
-            .toLowerCase(Locale.ROOT)
-            .contains("unrecognized ssl message");
-  }
-
-  /** Advises waiting only if the server says that it is busy. Any other failure may last. */
-  static String hintToWait(String code, int status) {
-    return switch (code) {
-      case "RequestTimeTooSkewed", "RequestExpired", "RequestInTheFuture" ->
-          "correct this machine's clock";
-      case "BadDigest", "Md5Mismatch", "XAmzContentSHA256Mismatch", "XAmzContentChecksumMismatch" ->
-          "the upload did not match its checksum; check for a proxy that changes requests, or use https";
-      case "OperationAborted", "ConditionalRequestConflict", "PriorRequestNotComplete" ->
-          "another request was changing the same object: wait, and try again";
-      default -> hintForStatus(status);
-    };
-  }
-
-  private static String hintForStatus(int status) {
-    if (isOverload(status)) {
-      return "the store is overloaded, or limits the rate of requests: wait, and try again";
-    }
-    if (status == INSUFFICIENT_STORAGE) {
-      return "free up space in the store, then try again";
-    }
-    return status <= TEMPORARY_REDIRECT
-        ? "check that the endpoint is the store's API, and not its console or a login page"
-        : "if this repeats, look for the cause in the logs of the server and of any proxy before it";
   }
 
   /** Only a create has the condition that ballots can replace. */

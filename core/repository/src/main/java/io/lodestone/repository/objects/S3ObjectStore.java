@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -44,7 +45,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * Stores objects in an S3 bucket, through the AWS SDK. Server errors and timeouts are retried with
  * growing pauses before they are reported. Thread-safe.
  */
-public final class S3ObjectStore implements ObjectStore {
+public final class S3ObjectStore implements ObjectStore, ReportsOverload {
   private static final int ATTEMPTS = 5;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
@@ -102,7 +103,7 @@ public final class S3ObjectStore implements ObjectStore {
   private S3Client client(
       BucketAddress address, String region, AwsCredentialsProvider credentials) {
     Apache5HttpClient.Builder http =
-        AwsHttpClients.forBucket(address)
+        AwsHttpClients.forBucket(address.caFile(), address.endpoint())
             .connectionTimeout(CONNECT_TIMEOUT)
             .socketTimeout(READ_TIMEOUT);
     boolean google = address.dialect() == S3Dialect.GCS;
@@ -156,8 +157,9 @@ public final class S3ObjectStore implements ObjectStore {
     return "s3://" + address.bucket() + "/" + address.writtenPrefix() + at;
   }
 
-  OverloadRecorder overloads() {
-    return overloads;
+  @Override
+  public OptionalInt overloadSince(long nanos) {
+    return overloads.statusSince(nanos);
   }
 
   @Override
@@ -470,7 +472,7 @@ public final class S3ObjectStore implements ObjectStore {
     boolean without = String.valueOf(e.getMessage()).contains("Unable to load credentials");
     return without && !found.wereFound()
         ? S3Failures.noCredentials(where, found.hint(), e)
-        : S3Failures.unreachable(where, "write the endpoint with http://", e);
+        : ServerFailures.unreachable(where, "write the endpoint with http://", e);
   }
 
   static String code(AwsServiceException e) {

@@ -55,6 +55,6 @@ public final class UnreachableStoreException extends LodestoneException {
 
   /** Returns whether the server has answered, with status 503 or 429. */
   public boolean isOverload() {
-    return S3Failures.isOverload(status);
+    return ServerFailures.isOverload(status);
   }
 }

@@ -1,147 +1,32 @@
 package io.lodestone.repository.objects;
 
-import com.google.common.base.Strings;
-import com.google.common.collect.Comparators;
-import com.google.common.collect.Streams;
-import com.google.protobuf.ByteString;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.objects.VersionListing.Version;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.time.Instant;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/**
- * The part of a {@link BucketCheck} that tries old versions and object lock. Confined to one
- * thread.
- */
+/** The part of a bucket's check that tries old versions and object lock. Confined to one thread. */
 @NullMarked
-final class VersionCheck {
-  private static final Logger LOG = LoggerFactory.getLogger(VersionCheck.class);
-  private static final int FORBIDDEN = 403;
+public interface VersionCheck extends AutoCloseable {
+  /** How many objects a check lists by one request. */
+  int PAGE_KEYS = BucketCheck.PAGE_KEYS;
 
-  /** Amazon records the times of versions in whole seconds. */
-  private static final long CLOCK_TICK_MILLIS = 1_100;
-
-  private final BucketAddress address;
-  private final Supplier<S3ObjectStore> client;
-
-  /** A request needs more than an agent's least permissions. The message names the permissions. */
-  static final class MissingPermissionException extends RuntimeException {
+  /** A request needs a permission that the credentials lack. The message names the permissions. */
+  final class MissingPermissionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    MissingPermissionException(String permissions, Exception cause) {
+    public MissingPermissionException(String permissions, Exception cause) {
       super(permissions, cause);
     }
   }
 
-  /**
-   * @param client returns the same client each time, which the caller closes
-   */
-  VersionCheck(BucketAddress address, Supplier<S3ObjectStore> client) {
-    this.address = address;
-    this.client = client;
-  }
-
   /** Shows whether the bucket is versioned, without the permission to read its settings. */
-  boolean hasVersionId(String name) {
-    String id = versionId(name);
-    return !id.isEmpty() && !id.equals("null");
-  }
+  boolean hasVersionId(String name);
 
   /** Overwrites one probe and deletes another. Fails unless both can still be read as they were. */
-  void changeAndReadPast(ProbeObjects probes) throws IOException {
-    try {
-      Instant written =
-          Streams.stream(asOf(Instant.MAX).versions(probes.folder(), ""))
-              .limit(probes.all().size())
-              .map(Version::at)
-              .reduce(Instant.EPOCH, Comparators::max);
-      awaitClockTick();
-      // The old version is then on a later page than the newest.
-      for (int i = 0; i < BucketCheck.PAGE_KEYS; i++) {
-        client.get().overwrite(probes.first(), ByteString.copyFromUtf8("overwritten"));
-      }
-      client.get().delete(probes.listed().get(1));
-      PastBucket past = asOf(written);
-      probes.requireRanges(past);
-      probes.requireListings(past);
-    } catch (RefusedStoreException e) {
-      throw isForbidden(e)
-          ? new MissingPermissionException(
-              "s3:ListBucketVersions, s3:GetObjectVersion or s3:DeleteObject", e)
-          : e;
-    }
-  }
+  void changeAndReadPast(ProbeObjects probes) throws IOException;
 
   /** Fails unless a new version survives its deletion, and has a retention. */
-  void writeAndDeleteVersion(String name) {
-    client.get().overwrite(name, ProbeObjects.CONTENT);
-    String id = versionId(name);
-    String key = address.prefix() + name;
-    try {
-      client
-          .get()
-          .call(
-              "delete a version of " + name,
-              s3 -> s3.deleteObject(r -> r.bucket(address.bucket()).key(key).versionId(id)));
-    } catch (RefusedStoreException e) {
-      LOG.atDebug().setCause(e).log("the server refused to delete a locked version");
-      requireRetention(name); // A policy may have refused it, and not the lock.
-      return;
-    }
-    throw new LodestoneException(
-        "the server deleted a new version in spite of the bucket's default retention",
-        "use compliance mode, upgrade the server, or keep a second repository");
-  }
+  void writeAndDeleteVersion(String name);
 
-  private void requireRetention(String name) {
-    try {
-      var retention =
-          client
-              .get()
-              .call(
-                  "read the retention of " + name,
-                  s3 ->
-                      s3.getObjectRetention(
-                          r -> r.bucket(address.bucket()).key(address.prefix() + name)))
-              .retention();
-      ProbeObjects.require(
-          retention != null && retention.retainUntilDate() != null,
-          "a new version got no retention");
-    } catch (RefusedStoreException e) {
-      throw isForbidden(e) ? new MissingPermissionException("s3:GetObjectRetention", e) : e;
-    }
-  }
-
-  private String versionId(String name) {
-    return Strings.nullToEmpty(
-        client
-            .get()
-            .call(
-                "look for " + name,
-                s3 -> s3.headObject(r -> r.bucket(address.bucket()).key(address.prefix() + name)))
-            .versionId());
-  }
-
-  private PastBucket asOf(Instant time) {
-    return new PastBucket(address, client.get(), time, BucketCheck.PAGE_KEYS);
-  }
-
-  private static boolean isForbidden(RefusedStoreException refusal) {
-    return refusal.getCause() instanceof S3Exception answer && answer.statusCode() == FORBIDDEN;
-  }
-
-  private static void awaitClockTick() throws InterruptedIOException {
-    try {
-      Thread.sleep(CLOCK_TICK_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while checking the bucket");
-    }
-  }
+  @Override
+  void close();
 }

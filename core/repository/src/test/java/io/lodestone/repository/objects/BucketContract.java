@@ -27,11 +27,15 @@ public abstract class BucketContract extends ObjectStoreContract {
 
   @Override
   final ObjectStore openStore() {
-    return BucketAddress.ofS3(address()).conditionalWrites() ? client() : new BallotStore(client());
+    return parsed().conditionalWrites() ? client() : new BallotStore(client());
   }
 
   private ObjectStore client() {
-    return new S3ObjectStore(BucketAddress.ofS3(address()), credentials(), PAGE_KEYS);
+    return parsed().clients(credentials()).apply(PAGE_KEYS);
+  }
+
+  private StoreAddress parsed() {
+    return StorageBackends.parse(address()).orElseThrow();
   }
 
   @AfterEach

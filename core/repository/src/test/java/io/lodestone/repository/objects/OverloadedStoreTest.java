@@ -75,15 +75,16 @@ final class OverloadedStoreTest {
   @Test
   void opensNoFurtherConnectionToOverloadedServer() throws Exception {
     refusals.set(1);
-    BucketAddress address =
-        BucketAddress.ofS3(
-            "s3://bucket?endpoint=http://127.0.0.1:" + server.getAddress().getPort());
+    StoreAddress address =
+        StorageBackends.parse(
+                "s3://bucket?endpoint=http://127.0.0.1:" + server.getAddress().getPort())
+            .orElseThrow();
     AtomicInteger clients = new AtomicInteger();
     try (ObjectStore store =
         new ReconnectingStore(
             () -> {
               clients.incrementAndGet();
-              return new S3ObjectStore(address, Optional.of(KEYS), 10);
+              return address.clients(Optional.of(KEYS)).apply(10);
             })) {
       store.read("name", 0, 10).close();
     }

@@ -46,14 +46,18 @@ public final class SharedS3Server implements ParameterResolver {
 
     public ObjectStore s3(String prefix) {
       String address = "s3://" + server.bucket() + "/" + prefix + "?endpoint=" + server.endpoint();
-      return new S3ObjectStore(BucketAddress.ofS3(address), credentials(), PAGE_KEYS);
+      return client(address);
     }
 
     public ObjectStore freshMinio() {
       String host = server.endpoint().replaceFirst("http://", "");
       String address =
           "minio://" + host + "/" + server.bucket() + "/test-" + UUID.randomUUID() + "?tls=false";
-      return new MinioObjectStore(BucketAddress.ofMinio(address), credentials(), PAGE_KEYS);
+      return client(address);
+    }
+
+    private ObjectStore client(String address) {
+      return StorageBackends.parse(address).orElseThrow().clients(credentials()).apply(PAGE_KEYS);
     }
 
     private Optional<ObjectStoreCredentials> credentials() {
