@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * The options in the address of a bucket: {@code ?name=value&name=value}. Error messages never
  * repeat a value, since users may have put a secret there. Immutable.
  */
-final class AddressOptions {
+public final class AddressOptions {
   private final Map<String, String> values;
 
   private AddressOptions(Map<String, String> values) {
@@ -50,7 +50,7 @@ final class AddressOptions {
   }
 
   /** The value of an option; empty if the option is missing. */
-  Optional<String> text(String name) {
+  public Optional<String> text(String name) {
     Optional<String> value = Optional.ofNullable(values.get(name));
     if (value.filter(String::isEmpty).isPresent()) {
       throw unusable(name, "has no value", "write " + name + "=..., or omit it");
@@ -58,12 +58,12 @@ final class AddressOptions {
     return value;
   }
 
-  Optional<Path> path(String name) {
+  public Optional<Path> path(String name) {
     return text(name).map(FilePaths::parse);
   }
 
   /** A time in ISO 8601, with its zone, that is not in the future. */
-  Optional<Instant> pastTime(String name) {
+  public Optional<Instant> pastTime(String name) {
     Optional<Instant> time;
     try {
       time = text(name).map(value -> OffsetDateTime.parse(value).toInstant());
@@ -79,7 +79,7 @@ final class AddressOptions {
   }
 
   /** Whether an option is on. Its name without a value means yes. */
-  boolean isOn(String name, boolean otherwise) {
+  public boolean isOn(String name, boolean otherwise) {
     String value = values.getOrDefault(name, Boolean.toString(otherwise));
     return Booleans.parse(value.isEmpty() ? "yes" : value)
         .orElseThrow(() -> unusable(name, "is neither true nor false", "use true or false"));

@@ -43,6 +43,8 @@ public final class AwsHttpClients implements SdkHttpService {
   }
 
   /**
+   * For the clients of a bucket.
+   *
    * @param caFile the only authority to trust; empty for those of the machine
    * @param endpoint empty for AWS itself
    */

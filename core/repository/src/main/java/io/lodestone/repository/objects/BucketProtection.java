@@ -20,7 +20,7 @@ public record BucketProtection(State versions, State lock, Optional<String> defa
     UNKNOWN;
 
     /** Reads the status in S3's answer to GetBucketVersioning. */
-    static State ofVersioning(String status) {
+    public static State ofVersioning(String status) {
       return switch (status.toLowerCase(Locale.ROOT)) {
         case "enabled" -> ON;
         case "suspended" -> SUSPENDED;
@@ -30,7 +30,7 @@ public record BucketProtection(State versions, State lock, Optional<String> defa
   }
 
   /** The error code with which S3 says that a bucket has no object lock. */
-  static final String NO_LOCK = "ObjectLockConfigurationNotFoundError";
+  public static final String NO_LOCK = "ObjectLockConfigurationNotFoundError";
 
   /** Asks a store. A server that answers these requests with status 500 counts as not telling. */
   public static Optional<BucketProtection> of(ObjectStore store) throws IOException {
@@ -44,7 +44,7 @@ public record BucketProtection(State versions, State lock, Optional<String> defa
     }
   }
 
-  static String retention(String mode, int count, String unit) {
+  public static String retention(String mode, int count, String unit) {
     return (mode + ", " + count + " " + (count == 1 ? unit.replaceFirst("(?i)s$", "") : unit))
         .toLowerCase(Locale.ROOT);
   }

@@ -10,16 +10,16 @@ import java.io.InputStream;
  * clients report that as the end of the body, so that a truncated object would look complete.
  * Confined to one thread.
  */
-final class CompleteResponseBody extends FilterInputStream {
+public final class CompleteResponseBody extends FilterInputStream {
   private long remaining;
 
-  CompleteResponseBody(InputStream in, long length) {
+  public CompleteResponseBody(InputStream in, long length) {
     super(in);
     this.remaining = length;
   }
 
   /** A body that fails when it is read, for a response that ended before its length was known. */
-  static InputStream withoutLength() {
+  public static InputStream withoutLength() {
     return new CompleteResponseBody(InputStream.nullInputStream(), 1);
   }
 

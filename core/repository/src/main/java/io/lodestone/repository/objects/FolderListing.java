@@ -26,7 +26,7 @@ public record FolderListing(List<StoredObject> objects, List<String> folders) {
    * Sorts a server's answer into objects and folders. A deeper name stands for its folder, so a
    * server that ignores the delimiter gives the same result.
    */
-  static FolderListing of(String folder, List<StoredObject> listed) {
+  public static FolderListing of(String folder, List<StoredObject> listed) {
     List<StoredObject> objects = new ArrayList<>();
     Set<String> folders = new TreeSet<>();
     for (StoredObject object : listed) {

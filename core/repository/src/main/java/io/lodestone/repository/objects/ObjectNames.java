@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
  * Checks the names of objects. Every accepted name can be used in every kind of store. If the store
  * is a directory, no accepted name leads out of it.
  */
-final class ObjectNames {
+public final class ObjectNames {
   private static final Pattern LEGAL =
       Pattern.compile("(?!.*(^|/)\\.{1,2}(/|$))[A-Za-z0-9._:+-]+(/[A-Za-z0-9._:+-]+)*");
   private static final int MAX_LENGTH = 512;
@@ -18,7 +18,7 @@ final class ObjectNames {
   }
 
   /** Returns {@code name}, or throws IllegalArgumentException if it is not a legal name. */
-  static String checked(String name) {
+  public static String checked(String name) {
     if (!isLegal(name)) {
       throw new IllegalArgumentException("not an object name: " + name);
     }

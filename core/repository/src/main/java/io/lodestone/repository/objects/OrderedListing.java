@@ -12,7 +12,7 @@ import java.util.Iterator;
  * versioned bucket, it also repeats the name to start after, which is dropped. Confined to one
  * thread.
  */
-final class OrderedListing implements Iterator<StoredObject> {
+public final class OrderedListing implements Iterator<StoredObject> {
   private final PeekingIterator<StoredObject> listed;
   private final String location;
   private String last;
@@ -21,7 +21,7 @@ final class OrderedListing implements Iterator<StoredObject> {
   /**
    * @param startAfter all names are greater than this one
    */
-  OrderedListing(Iterator<StoredObject> listed, String location, String startAfter) {
+  public OrderedListing(Iterator<StoredObject> listed, String location, String startAfter) {
     this.listed = Iterators.peekingIterator(listed);
     this.location = location;
     this.last = startAfter;

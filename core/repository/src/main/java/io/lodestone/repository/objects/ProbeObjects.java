@@ -17,23 +17,23 @@ import org.jspecify.annotations.NullMarked;
  * must return. Immutable.
  */
 @NullMarked
-final class ProbeObjects {
-  static final ByteString CONTENT = ByteString.copyFromUtf8("0123456789");
+public final class ProbeObjects {
+  public static final ByteString CONTENT = ByteString.copyFromUtf8("0123456789");
 
   private final String folder = "probes/" + UUID.randomUUID() + "/";
   private final String listedFolder = folder + "list/";
   private final List<String> listed = Stream.of("1", "2", "3/1").map(listedFolder::concat).toList();
 
-  String folder() {
+  public String folder() {
     return folder;
   }
 
   /** More objects than a page of the check's listings has. */
-  List<String> listed() {
+  public List<String> listed() {
     return listed;
   }
 
-  String first() {
+  public String first() {
     return listed.get(0);
   }
 
@@ -45,11 +45,11 @@ final class ProbeObjects {
     return folder + "empty";
   }
 
-  List<String> all() {
+  public List<String> all() {
     return Stream.concat(listed.stream(), Stream.of(conditional(), empty())).toList();
   }
 
-  void requireRanges(ObjectStore store) throws IOException {
+  public void requireRanges(ObjectStore store) throws IOException {
     require(
         read(store, first(), 2, 3).equals(CONTENT.substring(2, 5))
             && read(store, first(), 8, 100).equals(CONTENT.substring(8)),
@@ -59,7 +59,7 @@ final class ProbeObjects {
         "an object has the wrong size");
   }
 
-  void requireListings(ObjectStore store) throws IOException {
+  public void requireListings(ObjectStore store) throws IOException {
     List<StoredObject> expected =
         listed.stream().map(name -> new StoredObject(name, CONTENT.size())).toList();
     require(
@@ -82,7 +82,7 @@ final class ProbeObjects {
     }
   }
 
-  static void require(boolean holds, String otherwise) {
+  public static void require(boolean holds, String otherwise) {
     if (!holds) {
       throw new LodestoneException(
           otherwise, "bypass any cache in front of the server, upgrade it, or use another store");

@@ -16,7 +16,8 @@ public final class RefusedStoreException extends LodestoneException {
     this(message, hint, cause, false);
   }
 
-  RefusedStoreException(String message, String hint, Throwable cause, boolean notImplemented) {
+  public RefusedStoreException(
+      String message, String hint, Throwable cause, boolean notImplemented) {
     super(message, hint, cause);
     this.notImplemented = notImplemented;
   }

@@ -15,7 +15,7 @@ public record TaggedObject(ByteString bytes, String tag) {
   private static final int MAX_BYTES = 64 << 20;
 
   /** Reads a whole answer, since a part must never be stored in its place. Empty without a tag. */
-  static Optional<TaggedObject> read(String name, InputStream body, @Nullable String tag)
+  public static Optional<TaggedObject> read(String name, InputStream body, @Nullable String tag)
       throws IOException {
     ByteString bytes = ByteString.readFrom(ByteStreams.limit(body, MAX_BYTES + 1L));
     if (bytes.size() > MAX_BYTES) {

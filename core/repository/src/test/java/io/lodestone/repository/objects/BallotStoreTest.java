@@ -20,7 +20,7 @@ final class BallotStoreTest extends ObjectStoreContract {
   private final ObjectStore memory = new MemoryObjectStore();
 
   @Override
-  ObjectStore openStore() {
+  protected ObjectStore openStore() {
     return new BallotStore(new UnconditionalStore(memory));
   }
 
@@ -63,24 +63,6 @@ final class BallotStoreTest extends ObjectStoreContract {
     assertThatThrownBy(() -> new BallotStore(lagging).create("a", FIRST))
         .hasMessageContaining("does not list an object that was just stored");
     assertThat(memory.size("a")).isEmpty();
-  }
-
-  /** The imitation of OSS answers S3's condition with NotImplemented, as Backblaze B2 does. */
-  @Test
-  void aServerThatRejectsTheConditionIsWrittenToWithout() throws Exception {
-    ObjectStoreCredentials keys = new ObjectStoreCredentials("access", "secret");
-    try (ImitatedService service = new ImitatedService(S3Dialect.OSS);
-        ObjectStore plain = ObjectStores.open(service.address(), keys);
-        ObjectStore chosen =
-            ObjectStores.open(service.address() + "&conditional-writes=false", keys)) {
-      assertThatThrownBy(() -> plain.create("a", FIRST))
-          .isInstanceOfSatisfying(
-              RefusedStoreException.class,
-              e -> assertThat(e.hint()).contains("conditional-writes=false"));
-      assertThat(chosen.create("a", FIRST)).isTrue();
-      assertThat(chosen.create("a", SECOND)).isFalse();
-      assertThat(plain.size("a")).isPresent();
-    }
   }
 
   private ObjectStore later(Duration time) {

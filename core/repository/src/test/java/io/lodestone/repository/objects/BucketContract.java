@@ -26,7 +26,7 @@ public abstract class BucketContract extends ObjectStoreContract {
   }
 
   @Override
-  final ObjectStore openStore() {
+  protected final ObjectStore openStore() {
     return parsed().conditionalWrites() ? client() : new BallotStore(client());
   }
 

@@ -17,7 +17,7 @@ final class FileObjectStoreTest extends ObjectStoreContract {
   @TempDir Path directory;
 
   @Override
-  ObjectStore openStore() {
+  protected ObjectStore openStore() {
     return ObjectStores.open("file:" + directory.resolve("new/place"));
   }
 

@@ -2,7 +2,7 @@ package io.lodestone.repository.objects;
 
 final class MemoryObjectStoreTest extends ObjectStoreContract {
   @Override
-  ObjectStore openStore() {
+  protected ObjectStore openStore() {
     return new MemoryObjectStore();
   }
 }

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What every store promises, as {@link ObjectStore} says it. Each store runs this suite. */
-abstract class ObjectStoreContract {
+public abstract class ObjectStoreContract {
   private static final ByteString SOME = ByteString.copyFromUtf8("some bytes");
   private static final ByteString OTHER = ByteString.copyFromUtf8("other");
 
   private ObjectStore store;
 
   /** A store that is empty for the test. */
-  abstract ObjectStore openStore() throws Exception;
+  protected abstract ObjectStore openStore() throws Exception;
 
   @BeforeEach
   void open() throws Exception {

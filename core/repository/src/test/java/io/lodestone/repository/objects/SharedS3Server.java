@@ -91,7 +91,7 @@ public final class SharedS3Server implements ParameterResolver {
   }
 
   /** The run's server of one product. */
-  static Running of(S3Product product, ExtensionContext context) {
+  public static Running of(S3Product product, ExtensionContext context) {
     return context
         .getRoot()
         .getStore(ExtensionContext.Namespace.create(SharedS3Server.class))

@@ -1,0 +1,88 @@
+package io.lodestone.repository.objects.s3;
+
+import com.google.common.base.Suppliers;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.tls.ReloadedFiles;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Supplier;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.profiles.ProfileProperty;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
+
+/**
+ * Credentials as the AWS SDK finds them: in variables, profiles and roles. The SDK alone would read
+ * the profile files once; this class reads them again when they change. Thread-safe.
+ */
+final class DefaultAwsCredentials implements AwsCredentialsProvider, SdkAutoCloseable {
+  private final Supplier<ReloadedFiles<ProfileFile>> profiles =
+      Suppliers.memoize(DefaultAwsCredentials::profileFiles);
+  private final DefaultCredentialsProvider provider =
+      DefaultCredentialsProvider.builder().profileFile(() -> profiles.get().lastUsable()).build();
+  private volatile boolean found;
+
+  private static ReloadedFiles<ProfileFile> profileFiles() {
+    return new ReloadedFiles<>(
+        List.of(
+            ProfileFileLocation.credentialsFilePath(), ProfileFileLocation.configurationFilePath()),
+        DefaultAwsCredentials::readProfiles);
+  }
+
+  private static ProfileFile readProfiles() {
+    try {
+      return ProfileFile.defaultProfileFile();
+    } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
+      throw new LodestoneException(
+          "cannot read the AWS profiles: " + e.getMessage(),
+          "correct "
+              + ProfileFileLocation.credentialsFilePath()
+              + " or "
+              + ProfileFileLocation.configurationFilePath(),
+          e);
+    }
+  }
+
+  /**
+   * Whether credentials were ever found. If so, finding none later is a failure of the service that
+   * renews them, not a mistake of the settings.
+   */
+  boolean wereFound() {
+    return found;
+  }
+
+  /** What to do if no credentials are found. */
+  String hint() {
+    String name = ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
+    boolean singleSignOn =
+        profiles
+            .get()
+            .lastUsable()
+            .profile(name)
+            .filter(profile -> profile.property(ProfileProperty.SSO_ACCOUNT_ID).isPresent())
+            .isPresent();
+    return singleSignOn
+        ? "the profile "
+            + name
+            + " needs an IAM Identity Center session: run 'aws sso login --profile "
+            + name
+            + "'"
+        : S3Failures.SET_KEYS + ", or use a profile or role";
+  }
+
+  @Override
+  public AwsCredentials resolveCredentials() {
+    AwsCredentials credentials = provider.resolveCredentials();
+    found = true;
+    return credentials;
+  }
+
+  @Override
+  public void close() {
+    provider.close();
+  }
+}
