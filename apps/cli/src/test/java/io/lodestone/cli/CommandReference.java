@@ -48,7 +48,7 @@ final class CommandReference {
               "--namespace --all-namespaces --selector --all --encryption-provider-config"
                   + " --etcd-prefix"),
           Group.of("archive", "--repository-as-of --age-identity --unpack-dir"),
-          Group.of("repository", "--repository --keyset"),
+          Group.of("repository", "--repository --keyset --allow-unauthenticated"),
           Group.of("common", "--cluster --config --output"));
 
   String commands() {

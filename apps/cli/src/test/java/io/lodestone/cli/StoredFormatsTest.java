@@ -156,7 +156,11 @@ final class StoredFormatsTest {
   @ValueSource(ints = {2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13})
   void theKeysInARepository(int version) throws Exception {
     Path stored = unpack("repository-" + version + ".zip");
-    List<String> keys = List.of("--keyset", stored.resolve("keys.json").toString());
+    List<String> keys =
+        new ArrayList<>(List.of("--keyset", stored.resolve("keys.json").toString()));
+    if (version % 2 == 0) {
+      keys.add("--allow-unauthenticated"); // These versions are not encrypted.
+    }
     String repository = stored.resolve("repository").toString();
 
     run(keys, "backup", "verify", "--repository", repository);

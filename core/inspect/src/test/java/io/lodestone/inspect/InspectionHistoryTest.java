@@ -110,7 +110,8 @@ final class InspectionHistoryTest {
       new InspectionHistory(withKeys).add(LINEAGE, run(1));
       new InspectionHistory(plain).add(LINEAGE, run(2));
 
-      assertThat(new InspectionHistory(plain).newest(LINEAGE, 5)).containsExactly(run(2), run(1));
+      assertThat(new InspectionHistory(plain).newest(LINEAGE, 5)).containsExactly(run(2));
+      assertThat(new InspectionHistory(withKeys).newest(LINEAGE, 5)).containsExactly(run(1));
     }
   }
 

@@ -20,9 +20,9 @@ import java.util.function.UnaryOperator;
  * the entries that a query needs, and only those parts of them that may contain a match. Memory
  * does not grow with the data that are read, except for one bit a row. Thread-safe.
  *
- * <p>Each object is checked against its own hash. The hash chain that links the entries is checked
- * only by {@code backup verify}. A state whose objects are damaged is read by another way, if there
- * is one, as a restore does.
+ * <p>Each object is checked against its own hash, and against the entry before it if that is read
+ * too. A state whose objects are damaged is read by another way, if there is one, as a restore
+ * does.
  */
 public final class BackupContents {
   /** The memory for keys that are sorted. */

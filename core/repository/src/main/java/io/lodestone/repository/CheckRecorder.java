@@ -1,10 +1,10 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.InspectionRecords;
@@ -13,6 +13,7 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.repository.verify.RepositoryVerifier;
 import java.io.IOException;
@@ -99,8 +100,19 @@ final class CheckRecorder {
 
   void addInspection(Lineage lineage, ByteString findings) throws IOException {
     storage.requireKeys();
-    ContentCipher used = storage.root().isEncrypted() ? storage.cipher() : ContentCipher.NONE;
-    new InspectionRecords(storage.store(), used, lineage).add(findings);
+    new InspectionRecords(storage.store(), storage.cipher(), lineage).add(findings);
+  }
+
+  Optional<ByteString> readInspection(Lineage lineage, String name) throws IOException {
+    try {
+      return new InspectionRecords(storage.store(), storage.cipher(), lineage).read(name);
+    } catch (LodestoneException e) {
+      // The readers of a repository in the clear have no keyset, even if one inspection had one.
+      if (e.remedies().contains(RepositoryRemedy.NAME_KEYSET) && !storage.root().isEncrypted()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   VerifyReport verify(List<Lineage> lineages, Progress progress)

@@ -54,7 +54,7 @@ public final class FencedLogWriter {
   private final long epoch;
   private final boolean usesNotices;
   private ChainLink last;
-  private LogState state;
+  private EntryHeader lastHeader;
   private Optional<Sealed> inDoubt = Optional.empty();
   private long checkedNanos = System.nanoTime();
 
@@ -67,7 +67,7 @@ public final class FencedLogWriter {
     this.log = log;
     this.lineage = lineage;
     this.epoch = claim.epoch();
-    this.state = claim.state();
+    this.lastHeader = claim;
     this.last = last;
   }
 
@@ -86,7 +86,10 @@ public final class FencedLogWriter {
         boolean unused = SpanReservation.publish(log, before.get().header());
         continue;
       }
-      before.ifPresent(entry -> checkOpen(entry.header()));
+      if (before.isPresent()) {
+        checkOpen(before.get().header());
+        log.requireExtensible(before.get());
+      }
       Sealed sealed =
           claimAfter(
               lineage.toString(),
@@ -258,7 +261,7 @@ public final class FencedLogWriter {
     }
     checkedNanos = System.nanoTime();
     last = new ChainLink(seq, sealed.object.hash());
-    state = sealed.header.state();
+    lastHeader = sealed.header;
     inDoubt = Optional.empty();
   }
 
@@ -268,7 +271,7 @@ public final class FencedLogWriter {
 
   /** Tells why the number of an entry is taken. */
   private RuntimeException fenced(long seq) throws IOException {
-    OpenedObject<EntryHeader> entry = log.read(seq);
+    OpenedObject<EntryHeader> entry = log.unauthenticated().read(seq);
     Optional<WriterIdentity> holder = entry.header().claim().map(Claim::holder);
     if (holder.isPresent()) {
       return new FencedException(lineage, seq, holder);
@@ -314,12 +317,12 @@ public final class FencedLogWriter {
   }
 
   public LogState state() {
-    return state;
+    return lastHeader.state();
   }
 
   /** The leases after the last entry. */
   public LiveLeases loadLeases() throws IOException {
-    return LiveLeases.load(log, log.header(last.seq()));
+    return LiveLeases.load(log, lastHeader);
   }
 
   public ChainLink last() {
@@ -328,6 +331,6 @@ public final class FencedLogWriter {
 
   public Heartbeat.Place place() {
     return new Heartbeat.Place(
-        log, epoch, last.seq(), usesNotices ? Optional.of(state.at()) : Optional.empty());
+        log, epoch, last.seq(), usesNotices ? Optional.of(state().at()) : Optional.empty());
   }
 }

@@ -65,7 +65,7 @@ public final class LineageNotes {
       try {
         sealed.read(name).ifPresent(json -> documents.add(HeaderJson.read(type, name, json)));
       } catch (CorruptDataException | TruncatedDataException e) {
-        LOG.atWarn().addKeyValue("object", name).log("ignoring a damaged note");
+        LOG.atWarn().addKeyValue("object", name).log("ignoring a damaged or unauthenticated note");
       }
     }
     return documents;

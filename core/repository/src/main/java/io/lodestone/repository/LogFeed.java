@@ -39,6 +39,7 @@ public final class LogFeed implements AutoCloseable {
 
   private long known;
   private Optional<ChainLink> previous = Optional.empty();
+  private boolean afterExpired;
   private Optional<EntrySteps> open = Optional.empty();
 
   LogFeed(LineageReader reader) {
@@ -60,6 +61,7 @@ public final class LogFeed implements AutoCloseable {
     lastSeq = index.lastSeq();
     known = revision;
     previous = Optional.empty();
+    afterExpired = false;
     next = 0;
     for (RecoverableRange range : index.recoverable()) {
       if (range.end().revision() >= revision) {
@@ -136,6 +138,12 @@ public final class LogFeed implements AutoCloseable {
     if (header.firstSeq() == next && previous.isPresent()) {
       EntryLog.checkLink(entry, previous.get());
     }
+    if (header.kind() == EntryHeader.Kind.SEGMENT && afterExpired) {
+      throw entry.badHeader("it follows expired entries, where a base was expected");
+    }
+    afterExpired =
+        header.kind() == EntryHeader.Kind.EXPIRED
+            || (afterExpired && header.kind() != EntryHeader.Kind.BASE);
     LogState state = header.state();
     boolean base = header.kind() == EntryHeader.Kind.BASE && state.revision() >= known;
     if (base && state.compactScheduled() > known) {

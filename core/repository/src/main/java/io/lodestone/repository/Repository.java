@@ -651,8 +651,7 @@ public final class Repository implements AutoCloseable {
 
   /**
    * Stores the findings of one run of inspections, 1 MiB at most, and deletes the oldest records
-   * beyond 100. The record is durable when this returns. It is encrypted if the repository is; a
-   * keyset alone does not make it so, since writers without one could not continue then.
+   * beyond 100. The record is durable when this returns. It is encrypted if there is a keyset.
    */
   public void addInspection(Lineage lineage, ByteString findings) throws IOException {
     checks.addInspection(lineage, findings);
@@ -665,7 +664,7 @@ public final class Repository implements AutoCloseable {
 
   /** The findings in one of {@link #inspections}; empty if the record was deleted meanwhile. */
   public Optional<ByteString> readInspection(Lineage lineage, String name) throws IOException {
-    return new InspectionRecords(store, cipher, lineage).read(name);
+    return checks.readInspection(lineage, name);
   }
 
   /** The certificates and settings that agents keep of their machines. */
@@ -689,7 +688,7 @@ public final class Repository implements AutoCloseable {
 
   /** The plans by which the machines of a cluster agree on one recovery. */
   public RecoveryRecords recoveries() {
-    return new RecoveryRecords(store);
+    return new RecoveryRecords(store, cipher);
   }
 
   /** Keeps the source's hash of a captured revision. The hash is durable when this returns. */

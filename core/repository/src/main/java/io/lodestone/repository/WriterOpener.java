@@ -1,8 +1,13 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.format.OpenedObject;
+import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.notes.CheckResults;
@@ -14,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the timeline that a writer continues or begins, and opens it. Thread-safe. {@link
@@ -21,6 +28,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class WriterOpener {
+  private static final Logger LOG = LoggerFactory.getLogger(WriterOpener.class);
+
   private final RepositoryStorage storage;
 
   WriterOpener(RepositoryStorage storage) {
@@ -57,10 +66,12 @@ final class WriterOpener {
     Optional<EntryHeader> end =
         last.isPresent() ? Optional.of(log.header(last.getAsLong())) : Optional.empty();
     boolean ended = end.flatMap(EntryHeader::successor).isPresent();
-    if (last.isPresent() && !ended && storage.cipher().newest().isPresent()) {
-      // An agent with other encryption keys must fail before it takes the log from an agent with
-      // the right ones.
-      ResumePosition unused = ResumePositionFinder.read(log, lineage, last.getAsLong());
+    if (last.isPresent()
+        && !ended
+        && storage.cipher().newest().isPresent()
+        && !canContinue(log, lineage, last.getAsLong())) {
+      FencedLogWriter.checkFree(log, lineage, holder, timeout, settings.clock());
+      ended = true;
     }
     if (!ended
         && end.filter(header -> header.state().revision() == 1).isPresent()
@@ -71,6 +82,39 @@ final class WriterOpener {
     }
     Lineage open = ended ? lineage.nextTimeline() : lineage;
     return RepositoryWriter.open(storage.log(open), open, holder, timeout, settings);
+  }
+
+  /**
+   * Whether the keyset vouches for the end of the log and for its newest base. Fails if the log has
+   * other keys, before this agent takes it from an agent with the right ones.
+   */
+  private static boolean canContinue(EntryLog log, Lineage lineage, long last) throws IOException {
+    try {
+      OpenedObject<EntryHeader> end = log.read(last);
+      log.requireExtensible(end);
+      LogState state = end.header().state();
+      if (state.hasBase() && end.header().kind() != EntryHeader.Kind.EXPIRED) {
+        requireVouchedBase(log, state.baseSeq());
+      }
+      ResumePosition unused = ResumePositionFinder.read(log, lineage, last);
+      return true;
+    } catch (UnauthenticatedException e) {
+      LOG.atWarn()
+          .addKeyValue("lineage", lineage)
+          .addKeyValue("reason", e.getMessage())
+          .log(
+              "the backup so far is unencrypted or forged; starting a new lineage with a new base");
+      return false;
+    }
+  }
+
+  private static void requireVouchedBase(EntryLog log, long seq) throws IOException {
+    try {
+      OpenedObject<EntryHeader> unused = log.read(seq);
+    } catch (LodestoneException e) {
+      // A damaged base does not stop the log: the agent's audit replaces it.
+      Damage unused = Damage.orRethrow(e);
+    }
   }
 
   /** Whether a cluster with data has taken the place of a lineage. */

@@ -176,7 +176,7 @@ final class EncryptionTest {
       middle++;
     }
     Histories.write(store, ITEMS.subList(0, middle), 4);
-    write(store, KEYS, ITEMS.subList(middle, ITEMS.size()));
+    write(store, KEYS.allowingUnauthenticated(), ITEMS.subList(middle, ITEMS.size()));
     assertThat(read(store, KEYS)).isEqualTo(ITEMS);
     needsAKey(() -> write(store, ContentCipher.NONE, List.of()));
   }

@@ -213,10 +213,12 @@ final class EarlierPlans {
         begun
             ? !records.get().isWithdrawn(number)
             : records.get().isOpen(number, own.name(), plan.members().size());
-    return open && !hasRejoinedClusterOf(plan, own)
-        ? unless(whyOvertaken(plan), plan)
-            .map(same -> new Chosen(same, begun ? Origin.CONTINUED : Origin.JOINED))
-        : Optional.empty();
+    if (!open || hasRejoinedClusterOf(plan, own)) {
+      return Optional.empty();
+    }
+    records.get().requireAuthentic(number, plan);
+    return unless(whyOvertaken(plan), plan)
+        .map(same -> new Chosen(same, begun ? Origin.CONTINUED : Origin.JOINED));
   }
 
   /** A machine that was away may have come back by a rejoin, and then needs no recovery. */

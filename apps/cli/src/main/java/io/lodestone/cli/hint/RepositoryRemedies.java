@@ -29,6 +29,7 @@ final class RepositoryRemedies {
       case INSPECT -> "lodestone inspect";
       case NAME_KEYSET -> "--keyset or LODESTONE_KEYSET";
       case NAME_KEYSET_FILE -> "--keyset FILE";
+      case ALLOW_UNAUTHENTICATED -> "--allow-unauthenticated";
       case MAKE_KEYSET -> "lodestone backup keygen";
       case ROTATE_KEYSET -> "lodestone backup keygen --rotate";
     };

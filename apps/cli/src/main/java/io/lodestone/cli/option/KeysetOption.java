@@ -24,6 +24,13 @@ public final class KeysetOption {
               + " variable that contains it; default: the address in LODESTONE_KEYSET, else none")
   private Optional<String> address;
 
+  @Option(
+      names = "--allow-unauthenticated",
+      description =
+          "also accept backups that the keyset does not vouch for, such as those from before it was"
+              + " made. Anyone who can write to the repository could have forged them")
+  private boolean allowUnauthenticated;
+
   public KeysetOption() {
     this(Optional.empty());
   }
@@ -47,6 +54,10 @@ public final class KeysetOption {
   }
 
   public ContentCipher cipher() throws IOException {
+    return allowUnauthenticated ? keys().allowingUnauthenticated() : keys();
+  }
+
+  private ContentCipher keys() throws IOException {
     if (address.isPresent()) {
       return Keysets.open(address.get(), ClientEnvironment.variables()::get);
     }

@@ -16,6 +16,7 @@ import io.lodestone.repository.format.OpenedObject.KeyIndexHead;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
@@ -33,6 +34,10 @@ import java.util.TreeSet;
  * content. If an entry was merged with others, the object that replaces them (a span) is read
  * instead. The list of spans is kept in memory. If an object has disappeared, the spans are listed
  * again, since compaction or retention may just have replaced the object by a span. Thread-safe.
+ *
+ * <p>With a keyset, {@code read} returns only what {@link EntryAuthenticator} accepts. A header
+ * that is read alone is not authenticated: it may guide a search, but must not become part of a
+ * state.
  */
 public sealed class EntryLog permits MirroredLog, PatchedLog {
   private static final int HEADER_GUESS_BYTES = 64 << 10;
@@ -41,6 +46,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   private final ObjectStore store;
   private final ContentCipher cipher;
   private final LineageObjectNames names;
+  private final Optional<EntryAuthenticator> authenticator;
   private volatile Optional<Spans> spans = Optional.empty();
 
   /** Whether the log was seen to have spans: from then on it always has some. */
@@ -53,6 +59,32 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     this.store = store;
     this.cipher = cipher;
     this.names = new LineageObjectNames(lineage);
+    this.authenticator =
+        cipher.requiresAuthentication()
+            ? Optional.of(
+                new EntryAuthenticator(
+                    new EntryLog(store, cipher.allowingUnauthenticated(), lineage)))
+            : Optional.empty();
+  }
+
+  /**
+   * The same log, which also reads what the keyset does not vouch for. Only for checks and
+   * comparisons, which neither deliver nor store any content.
+   */
+  public EntryLog unauthenticated() {
+    return authenticator.isEmpty()
+        ? this
+        : new EntryLog(store, cipher.allowingUnauthenticated(), names.lineage());
+  }
+
+  /**
+   * Fails with an {@link UnauthenticatedException} if an encrypted entry that links to this one, or
+   * takes its place, would vouch for something that readers refuse now.
+   */
+  public void requireExtensible(OpenedObject<EntryHeader> entry) throws IOException {
+    if (authenticator.isPresent()) {
+      authenticator.get().requireExtensible(entry);
+    }
   }
 
   /** The same log without what this one remembers, and without any copies or patches. */
@@ -122,11 +154,15 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   }
 
   private OpenedObject<EntryHeader> open(String name) throws IOException {
+    OpenedObject<EntryHeader> entry;
     try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES + 1L)) {
-      OpenedObject<EntryHeader> entry = OpenedObject.entry(name, in, cipher);
-      checkPlace(name, entry.header());
-      return entry;
+      entry = OpenedObject.entry(name, in, cipher);
     }
+    checkPlace(name, entry.header());
+    if (authenticator.isPresent()) {
+      authenticator.get().requireReadable(entry);
+    }
+    return entry;
   }
 
   /**
@@ -196,8 +232,8 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   }
 
   /**
-   * Reads entry {@code seq} or its span. If the object was deleted, looks it up again, as long as
-   * that leads to another object.
+   * Reads entry {@code seq} or its span. If the object was deleted, or the entries that vouch for
+   * it, looks it up again, as long as that leads to another object.
    */
   private <T> T find(long seq, Reading<T> reading) throws IOException {
     Optional<SpanName> span = spans().covering(seq);
@@ -205,7 +241,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
       String name = span.map(names::span).orElseGet(() -> names.entry(seq));
       try {
         return reading.of(name);
-      } catch (MissingObjectException e) {
+      } catch (MissingObjectException | UnauthenticatedException e) {
         Optional<SpanName> now = relist().covering(seq);
         if (now.equals(span)) {
           throw e;
@@ -285,6 +321,15 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
 
   /** The same, into memory that an earlier part may have used. */
   OpenedObject<PartHeader> read(PartReference facts, ObjectBuffer buffer) throws IOException {
+    OpenedObject<PartHeader> part = openPart(facts, buffer);
+    if (authenticator.isPresent()) {
+      authenticator.get().requireReadable(part, facts);
+    }
+    return part;
+  }
+
+  private OpenedObject<PartHeader> openPart(PartReference facts, ObjectBuffer buffer)
+      throws IOException {
     String name = names.part(facts.set(), facts.number());
     try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES + 1L)) {
       OpenedObject<PartHeader> part = OpenedObject.part(name, in, cipher, buffer);
@@ -321,13 +366,21 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     return Iterators.filter(Iterators.transform(listed, StoredObject::name), names::isKeyIndex);
   }
 
-  /** Opens a key index; its filters are not read yet, unless they are encrypted. */
-  KeyIndexReader keyIndex(String name) throws IOException {
+  /**
+   * Opens a key index; its filters are not read yet, unless they are encrypted. Empty if the keyset
+   * does not vouch for it, since a forged index could hide keys.
+   */
+  Optional<KeyIndexReader> keyIndex(String name) throws IOException {
     KeyIndexHead head = keyIndexHead(name);
     checkPlace(name, head.header());
     Optional<OpenedObject<KeyIndexHeader>> whole =
         head.header().encryption().isPresent() ? Optional.of(readKeyIndex(name)) : Optional.empty();
-    return new KeyIndexReader(store, name, head, whole);
+    boolean usable =
+        authenticator.isEmpty()
+            || whole
+                .filter(index -> index.header().equals(head.header()) && index.authenticate())
+                .isPresent();
+    return usable ? Optional.of(new KeyIndexReader(store, name, head, whole)) : Optional.empty();
   }
 
   private KeyIndexHead keyIndexHead(String name) throws IOException {

@@ -95,7 +95,7 @@ public final class KeyIndexes {
     String name = found.getValue();
     if (opened.isEmpty() || !opened.get().name.equals(name)) {
       try {
-        opened = Optional.of(new Opened(name, Optional.of(log.keyIndex(name))));
+        opened = Optional.of(new Opened(name, log.keyIndex(name)));
       } catch (MissingObjectException | CorruptDataException | TruncatedDataException e) {
         giveUp(name, e);
       }

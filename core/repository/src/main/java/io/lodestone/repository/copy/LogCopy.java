@@ -125,10 +125,10 @@ final class LogCopy {
       next = first.isEmpty() ? 1 : from.firstCovered(first.getAsLong());
       return;
     }
-    OpenedObject<EntryHeader> newest = to.read(end.getAsLong());
+    OpenedObject<EntryHeader> newest = to.unauthenticated().read(end.getAsLong());
     while (SpanReservation.isReservation(newest.header())) {
       boolean unused = SpanReservation.publish(to, newest.header());
-      newest = to.read(to.lastSeq().orElseThrow());
+      newest = to.unauthenticated().read(to.lastSeq().orElseThrow());
     }
     moveAfter(newest);
     durable = newest.header().seq();
@@ -138,7 +138,7 @@ final class LogCopy {
     }
     OpenedObject<EntryHeader> same;
     try {
-      same = from.read(newest.header().seq());
+      same = from.unauthenticated().read(newest.header().seq());
     } catch (LodestoneException e) {
       // The copy has that entry. The one after it shows whether both have the same history.
       Damage unused = Damage.orRethrow(e);
@@ -331,7 +331,7 @@ final class LogCopy {
   /** Reserves the copy's next number, and publishes the span. Returns that number. */
   private long appendSpan(Piece span) throws IOException {
     Optional<OpenedObject<EntryHeader>> last =
-        durable == 0 ? Optional.empty() : Optional.of(to.read(durable));
+        durable == 0 ? Optional.empty() : Optional.of(to.unauthenticated().read(durable));
     if (last.isPresent() && last.get().header().seq() != durable) {
       throw overtaken();
     }

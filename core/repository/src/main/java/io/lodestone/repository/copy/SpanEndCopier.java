@@ -82,6 +82,13 @@ final class SpanEndCopier {
    */
   Piece merged(OpenedObject<EntryHeader> span, ChainLink end, LogState state)
       throws IOException, InterruptedException {
+    // The new span vouches for the end of the copy, and for its own header.
+    from.requireExtensible(span);
+    OpenedObject<EntryHeader> last = to.read(end.seq());
+    to.requireExtensible(last);
+    if (last.header().seq() == end.seq() && !ChainLink.of(last).equals(end)) {
+      throw last.badHeader("it was replaced during the copy");
+    }
     Optional<Complete> first = firstAfter(span, state);
     Beginning beginning =
         first.isPresent() ? afterSpan(span.header(), end, first.get()) : lastSegment(end.seq());
@@ -113,10 +120,12 @@ final class SpanEndCopier {
 
   /** The newest segment of the copy: merged entries begin with a segment, so there is one. */
   private Beginning lastSegment(long seq) throws IOException {
-    EntryHeader header = to.header(seq);
-    while (header.kind() != Kind.SEGMENT) {
-      header = to.header(header.firstSeq() - 1);
+    OpenedObject<EntryHeader> entry = to.read(seq);
+    while (entry.header().kind() != Kind.SEGMENT) {
+      entry = to.read(entry.header().firstSeq() - 1);
     }
+    to.requireExtensible(entry);
+    EntryHeader header = entry.header();
     return new Beginning(
         header.firstSeq(), header.previous(), header.first(), header.leases().table());
   }

@@ -153,7 +153,7 @@ final class LogWalk {
 
   /** A patch for damaged entries from {@code seq} on that changed no key. */
   private Optional<LogPatch> skip(long seq) throws IOException {
-    Optional<EntryHeader> readable = log.firstReadable(seq, index.lastSeq());
+    Optional<EntryHeader> readable = firstWitness(seq);
     if (readable.isEmpty() || readable.get().kind() == Kind.EXPIRED) {
       return Optional.empty();
     }
@@ -165,6 +165,26 @@ final class LogWalk {
     }
     long lastSeq = itself ? witness.seq() : witness.firstSeq() - 1;
     return Optional.of(LogPatch.skipping(seq, lastSeq, last.state(), witness));
+  }
+
+  /** The first header from {@code seq} on that may say what the damaged entries did. */
+  private Optional<EntryHeader> firstWitness(long seq) throws IOException {
+    Optional<EntryHeader> found = log.firstReadable(seq, index.lastSeq());
+    while (found.isPresent() && !isCredible(found.get())) {
+      found = log.firstReadable(found.get().seq() + 1, index.lastSeq());
+    }
+    return found;
+  }
+
+  /** With a keyset, the header of a damaged entry proves nothing: a forger may have written it. */
+  private boolean isCredible(EntryHeader header) throws IOException {
+    try {
+      return !log.cipher().requiresAuthentication()
+          || log.read(header.seq()).header().equals(header);
+    } catch (LodestoneException e) {
+      Damage unused = Damage.orRethrow(e);
+      return false;
+    }
   }
 
   /** Whether a later entry begins exactly where the last one has ended. */
@@ -187,7 +207,7 @@ final class LogWalk {
   private Optional<LogPatch> toNextBase(long seq) throws IOException {
     Optional<RecoverableRange> next =
         index.recoverable().stream().filter(range -> range.base().seq() >= seq).findFirst();
-    return next.isEmpty()
+    return next.isEmpty() || !isCredible(next.get().base())
         ? Optional.empty()
         : LogPatch.toBase(log, next.get().base(), last.state(), leases.live());
   }

@@ -38,6 +38,21 @@ public interface ContentCipher {
   /** How new objects are encrypted, as recorded in their headers; empty if they are not. */
   Optional<Encryption> newest();
 
+  /**
+   * Whether readers refuse what these keys do not vouch for. Nothing in a repository affects this.
+   */
+  default boolean requiresAuthentication() {
+    return newest().isPresent();
+  }
+
+  /**
+   * The same keys, with which readers also accept contents that anyone could have written. A writer
+   * continues such a log, and so vouches for it from then on.
+   */
+  default ContentCipher allowingUnauthenticated() {
+    return requiresAuthentication() ? new LenientCipher(this) : this;
+  }
+
   /** Encrypts with the newest key. */
   ByteString encrypt(ByteString content, ByteString head);
 

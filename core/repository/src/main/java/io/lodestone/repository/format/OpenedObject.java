@@ -283,6 +283,23 @@ public final class OpenedObject<H extends ObjectHeader> {
     return size;
   }
 
+  /**
+   * Proves that a holder of the keys wrote this header and content. Returns false if the object is
+   * not encrypted, and fails if it does not decrypt.
+   */
+  public boolean authenticate() {
+    if (header.encryption().isEmpty()) {
+      return false;
+    }
+    byte[] unused = decrypted();
+    return true;
+  }
+
+  /** Whether this encrypted part says that its entry is encrypted too. */
+  public boolean belongsToEncryptedEntry() {
+    return ByteBuffer.wrap(bytes).getInt(VERSION_OFFSET) >= SealedObject.ENCRYPTED_ENTRY_VERSION;
+  }
+
   /** The items in its frames; the caller closes the reader. */
   public FrameReader frames() {
     if (header.encryption().isPresent()) {

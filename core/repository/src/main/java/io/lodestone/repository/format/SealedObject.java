@@ -28,6 +28,9 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
   /** Adds histories of the keys below a prefix. */
   static final int NEWEST_VERSION = 4;
 
+  /** In an encrypted part, says that its entry is encrypted too. Earlier builds wrote 3. */
+  static final int ENCRYPTED_ENTRY_VERSION = 4;
+
   static final int PREFIX_LENGTH = 16;
   static final int CHECKSUM_LENGTH = 4;
   static final int MAX_HEADER_BYTES = 8 << 20;
@@ -58,7 +61,8 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
 
   public static SealedObject part(
       ContentCipher cipher, PartHeader header, CompressedFrames frames) {
-    return encode(cipher, PART_MAGIC, FIRST_VERSION, header, frames.bytes());
+    int version = cipher.newest().isPresent() ? ENCRYPTED_ENTRY_VERSION : FIRST_VERSION;
+    return encode(cipher, PART_MAGIC, version, header, frames.bytes());
   }
 
   public static SealedObject keyIndex(ContentCipher cipher, KeyIndex index) {
@@ -79,14 +83,21 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
     return encode(cipher, FILE_SET_MAGIC, FIRST_VERSION, header, files);
   }
 
-  /** Encrypts the content, if there is any and the cipher has a key. */
+  /** A BASE or SEGMENT is encrypted even if it is empty, since that authenticates its header. */
+  private static boolean isEncryptable(ObjectHeader header, ByteString content) {
+    return !content.isEmpty()
+        || (header instanceof EntryHeader entry
+            && (entry.kind() == EntryHeader.Kind.BASE || entry.kind() == EntryHeader.Kind.SEGMENT));
+  }
+
+  /** Encrypts the content if the cipher has a key. */
   private static SealedObject encode(
       ContentCipher cipher,
       ByteString magic,
       int version,
       ObjectHeader header,
       ByteString content) {
-    Optional<Encryption> by = content.isEmpty() ? Optional.empty() : cipher.newest();
+    Optional<Encryption> by = isEncryptable(header, content) ? cipher.newest() : Optional.empty();
     if (by.isEmpty()) {
       return encode(head(magic, version, header), content);
     }

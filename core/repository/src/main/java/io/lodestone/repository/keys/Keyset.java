@@ -232,6 +232,11 @@ public final class Keyset implements ContentCipher {
   }
 
   @Override
+  public boolean requiresAuthentication() {
+    return true;
+  }
+
+  @Override
   public Optional<Encryption> newest() {
     Keys keys = current.get();
     announced.set(Optional.of(keys));

@@ -123,7 +123,7 @@ public final class OriginFinder {
     Set<Long> forks = new HashSet<>();
     candidates.forEach(one -> forks.add(overlap(one)));
     candidates.forEach(one -> forks.addAll(one.restored()));
-    SharedHistory shared = SharedHistory.read(origins.log(lineage), base, forks);
+    SharedHistory shared = SharedHistory.read(origins.log(lineage).unauthenticated(), base, forks);
     Optional<Finding> restored = latestRestore(shared);
     Optional<Candidate> replaced = replaced(source);
     long restoredUpTo = restored.map(Finding::revision).orElse(0L);
@@ -171,7 +171,7 @@ public final class OriginFinder {
       if (isOwnCluster(other) && other.timeline() >= lineage.timeline()) {
         continue;
       }
-      RecoveryPointIndex index = RecoveryPointIndex.read(origins.log(other));
+      RecoveryPointIndex index = RecoveryPointIndex.read(origins.log(other).unauthenticated());
       Optional<RecoverableRange> newest = index.newest().filter(this::hasSamePrefix);
       if (newest.isPresent()
           && (isOwnCluster(other)

@@ -2,6 +2,7 @@ package io.lodestone.repository.lookup;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
+import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.KeyIndexes;
 import io.lodestone.repository.chain.ReadAhead;
@@ -37,14 +38,20 @@ public final class KeyLookup {
   public Optional<RevisionRecord> find(long firstSeq, long lastSeq) throws IOException {
     ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
     long seq = lastSeq;
+    Optional<OpenedObject<EntryHeader>> later = Optional.empty();
     while (seq >= firstSeq) {
       OpenedObject<EntryHeader> entry = entries.backward(seq, firstSeq);
+      SelectedRows.requireKept(entry.header(), seq);
+      if (later.isPresent() && entry.header().seq() == seq) {
+        EntryLog.checkLink(later.get(), ChainLink.of(entry));
+      }
       try {
         Optional<RevisionRecord> found = find(entry);
-        if (found.isPresent()) {
+        if (found.isPresent() || entry.header().kind() == EntryHeader.Kind.BASE) {
           return found;
         }
         seq = entry.header().firstSeq() - 1;
+        later = Optional.of(entry);
       } catch (MissingObjectException e) {
         // Meanwhile merged into a span, which is searched instead, if it exists.
         if (log.read(seq).name().equals(entry.name())) {

@@ -3,6 +3,7 @@ package io.lodestone.repository.lookup;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
+import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.KeyIndexes;
 import io.lodestone.repository.chain.ReadAhead;
@@ -27,9 +28,9 @@ import java.util.Optional;
  * time of the revision. Rows from a base (a full snapshot) have no such item, because a base does
  * not have the times of earlier revisions.
  *
- * <p>Does not read parts (objects with content) that cannot contain a match. Checks each object by
- * itself, but not the hashes that link the entries. If entries are merged while they are read, the
- * search continues in the merged object. Holds one object in memory. Confined to one thread.
+ * <p>Does not read parts (objects with content) that cannot contain a match. Checks each object,
+ * and the hashes that link the entries. If entries are merged while they are read, the search
+ * continues in the merged object. Holds one object in memory. Confined to one thread.
  */
 public final class SelectedRows implements AutoCloseable {
   private final EntryLog log;
@@ -41,6 +42,8 @@ public final class SelectedRows implements AutoCloseable {
   /** The seq of the open entry, or of the next one if none is open. */
   private long seq;
 
+  private Optional<ChainLink> previous = Optional.empty();
+  private long previousRevision;
   private Optional<OpenedObject<EntryHeader>> entry = Optional.empty();
   private Iterator<PartReference> parts = List.<PartReference>of().iterator();
   private Optional<FrameReader> frames = Optional.empty();
@@ -120,6 +123,8 @@ public final class SelectedRows implements AutoCloseable {
         inEntry = true;
         frames = Optional.of(entry.get().frames());
       } else {
+        previous = Optional.of(ChainLink.of(entry.get()));
+        previousRevision = entry.get().header().state().revision();
         seq = entry.get().header().seq() + 1;
         entry = Optional.empty();
       }
@@ -132,14 +137,26 @@ public final class SelectedRows implements AutoCloseable {
 
   private void openEntry() throws IOException {
     OpenedObject<EntryHeader> opened = entries.forward(seq, toSeq);
-    if (opened.header().kind() == Kind.EXPIRED) {
-      throw new LodestoneException(
-          "entry " + seq + " of lineage " + log.names().lineage() + " expired in the meantime",
-          "choose a point that is still kept; describe lists them");
+    requireKept(opened.header(), seq);
+    if (previous.isPresent() && opened.header().firstSeq() == seq) {
+      EntryLog.checkLink(opened, previous.get());
+      if (opened.header().kind() == Kind.BASE
+          && opened.header().state().compactScheduled() > previousRevision) {
+        // The deletions in the gap are lost, so the earlier rows would bring their keys back.
+        throw opened.badHeader("it is a base after a gap, but a later header names an older base");
+      }
     }
     entry = Optional.of(opened);
     parts = opened.header().parts().iterator();
     inEntry = false;
+  }
+
+  static void requireKept(EntryHeader header, long seq) {
+    if (header.kind() == Kind.EXPIRED) {
+      throw new LodestoneException(
+          "entry " + seq + " of lineage " + header.lineage() + " expired in the meantime",
+          "choose a point that is still kept; describe lists them");
+    }
   }
 
   private void openPart(PartReference part) throws IOException {

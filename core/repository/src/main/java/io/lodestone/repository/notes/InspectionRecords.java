@@ -87,6 +87,9 @@ public final class InspectionRecords {
       if (!name.equals(record.header().name())) {
         throw record.badHeader("it says it is " + record.header().name());
       }
+      if (cipher.requiresAuthentication() && !record.authenticate()) {
+        throw record.badHeader("it is not encrypted, so the keyset does not vouch for it");
+      }
       return Optional.of(OpenedObject.document(record));
     } catch (MissingObjectException e) {
       return Optional.empty();

@@ -59,7 +59,7 @@ public final class HistoryProbe {
 
   /** Fails if the cluster or the object store does not answer. */
   public Result run() throws IOException {
-    RecoveryPointIndex index = RecoveryPointIndex.read(origins.log(lineage));
+    RecoveryPointIndex index = RecoveryPointIndex.read(origins.log(lineage).unauthenticated());
     if (index.newest().isEmpty() || index.newestRevision() <= 1) {
       return index.damage().isEmpty() ? Result.EMPTY : Result.UNREADABLE;
     }

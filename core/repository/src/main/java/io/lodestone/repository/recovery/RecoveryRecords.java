@@ -3,8 +3,14 @@ package io.lodestone.repository.recovery;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.HeaderJson;
+import io.lodestone.repository.format.InspectionHeader;
+import io.lodestone.repository.format.OpenedObject;
+import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.Sha256;
+import io.lodestone.repository.format.UnauthenticatedException;
+import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
@@ -27,9 +33,11 @@ public final class RecoveryRecords {
   private static final int MAX_BYTES = 64 << 10;
 
   private final ObjectStore store;
+  private final ContentCipher cipher;
 
-  public RecoveryRecords(ObjectStore store) {
+  public RecoveryRecords(ObjectStore store, ContentCipher cipher) {
     this.store = store;
+    this.cipher = cipher;
   }
 
   /** The number of the newest plan; 0 if there is none. */
@@ -42,17 +50,66 @@ public final class RecoveryRecords {
         .orElse(0);
   }
 
-  /** Reads a plan. Fails with a {@code CorruptDataException} if it is damaged. */
+  /**
+   * Reads a plan, which anyone may have written. Fails with a {@code CorruptDataException} if it is
+   * damaged.
+   */
   public <T> T read(long number, Class<T> type) throws IOException {
-    String name = folder(number) + "plan.json";
+    return HeaderJson.read(type, plan(number), bytes(number));
+  }
+
+  /**
+   * Fails unless the keyset, if there is one, vouches for this plan. Call it before following the
+   * plan, since that names the peers that a restored member trusts.
+   */
+  public void requireAuthentic(long number, Object plan) throws IOException {
+    if (!cipher.requiresAuthentication()) {
+      return;
+    }
+    ByteString stored = bytes(number);
+    if (!HeaderJson.read(plan.getClass(), plan(number), stored).equals(plan)
+        || !isSealed(seal(number, stored))) {
+      throw new UnauthenticatedException(
+          plan(number),
+          "if nobody has begun this recovery, delete "
+              + folder(number)
+              + " in the repository. If an earlier build has begun it, finish it with that build,"
+              + " or allow unauthenticated backups");
+    }
+  }
+
+  private boolean isSealed(String name) throws IOException {
     try (InputStream in = store.read(name, 0, MAX_BYTES)) {
-      return HeaderJson.read(type, name, ByteString.readFrom(in));
+      OpenedObject<InspectionHeader> seal = OpenedObject.inspection(name, in, cipher);
+      return seal.header().name().equals(name) && seal.authenticate();
+    } catch (MissingObjectException e) {
+      return false;
     }
   }
 
   /** Stores a plan; false if another one has that number. */
   public boolean propose(long number, Object plan) throws IOException {
-    return IdempotentCreate.create(store, folder(number) + "plan.json", HeaderJson.write(plan));
+    ByteString json = HeaderJson.write(plan);
+    if (cipher.newest().isPresent()) {
+      String seal = seal(number, json);
+      store.overwrite(seal, SealedObject.inspection(cipher, seal, json).bytes());
+    }
+    return IdempotentCreate.create(store, plan(number), json);
+  }
+
+  private ByteString bytes(long number) throws IOException {
+    try (InputStream in = store.read(plan(number), 0, MAX_BYTES)) {
+      return ByteString.readFrom(in);
+    }
+  }
+
+  private static String plan(long number) {
+    return folder(number) + "plan.json";
+  }
+
+  /** The encrypted object whose authenticated name vouches for these bytes of a plan. */
+  private static String seal(long number, ByteString plan) {
+    return folder(number) + "seal-" + Sha256.of(plan).hex();
   }
 
   /** Records that a machine has begun to follow a plan. */

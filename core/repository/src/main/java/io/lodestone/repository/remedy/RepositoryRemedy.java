@@ -37,5 +37,7 @@ public enum RepositoryRemedy implements Remedy {
   /** State that a refused cluster is the owner of the lineage. */
   CONFIRM_SAME_CLUSTER,
   /** Replace the data of one member with those of the others. */
-  REJOIN_MEMBER
+  REJOIN_MEMBER,
+  /** Accept contents that the keyset does not vouch for. */
+  ALLOW_UNAUTHENTICATED
 }

@@ -22,7 +22,9 @@ public final class IntactEntries {
   /**
    * The first damage in the entries {@code [from, to]}; empty if all are intact and form a chain.
    */
-  public static Optional<Damage> firstDamage(EntryLog log, long from, long to) throws IOException {
+  public static Optional<Damage> firstDamage(EntryLog original, long from, long to)
+      throws IOException {
+    EntryLog log = original.unauthenticated();
     Optional<ChainLink> previous = Optional.empty();
     ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
     long seq = from;

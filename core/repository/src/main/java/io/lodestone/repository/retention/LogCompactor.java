@@ -11,6 +11,7 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.objects.StoredObject;
@@ -27,6 +28,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Merges entries of a backup log as they age, level by level (see {@link CompactionLevels}). These
@@ -35,6 +38,8 @@ import java.util.TreeSet;
  * one batch of entries, never their content. Confined to one thread.
  */
 public final class LogCompactor {
+  private static final Logger LOG = LoggerFactory.getLogger(LogCompactor.class);
+
   /** Small groups are merged together, while their entries are still in the cache. */
   private static final long BATCH_BYTES = 3 << 20;
 
@@ -160,6 +165,10 @@ public final class LogCompactor {
 
   /** The next compaction merges the entries on both sides of damage that this one finds. */
   private void reportDamage(SpanMerge.Run run, LodestoneException failure) throws IOException {
+    if (failure instanceof UnauthenticatedException) {
+      LOG.atWarn().addKeyValue("reason", failure.getMessage()).log("leaving entries unmerged");
+      return;
+    }
     Damage unused = Damage.orRethrow(failure);
     Damage inPieces =
         IntactEntries.firstDamage(log.reopened(), run.name().firstSeq(), run.name().lastSeq())

@@ -126,6 +126,9 @@ public final class SpanMerge {
 
   private Optional<Prepared> prepare(Run run) throws IOException, InterruptedException {
     SpanName name = run.name();
+    if (log.cipher().requiresAuthentication() && !hasAuthenticHeaders(run)) {
+      return Optional.empty();
+    }
     try (EntryBuilder builder = newEntry(name.lastSeq())) {
       Optional<Content> content = read(builder, name.firstSeq(), name.lastSeq());
       if (content.isEmpty()) {
@@ -140,6 +143,24 @@ public final class SpanMerge {
       }
       return Optional.of(new Prepared(run, sealed, builder.objects()));
     }
+  }
+
+  /**
+   * Whether the headers from which the span takes its own are those of vouched entries. They were
+   * read without their content, and the span will vouch for what they say.
+   */
+  private boolean hasAuthenticHeaders(Run run) throws IOException {
+    for (int i = 0; i < run.pieces.size(); i++) {
+      EntryHeader piece = run.pieces.get(i);
+      if (i == 0 || i == run.pieces.size() - 1 || piece.leases().table().isPresent()) {
+        OpenedObject<EntryHeader> entry = log.read(piece.seq());
+        if (!entry.header().equals(piece)) {
+          return false;
+        }
+        log.requireExtensible(entry);
+      }
+    }
+    return true;
   }
 
   /**

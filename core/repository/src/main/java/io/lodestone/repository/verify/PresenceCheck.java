@@ -188,8 +188,9 @@ public final class PresenceCheck {
             .mapToLong(Listed::sizeBytes)
             .reduce(BATCH_BYTES / MOST_IN_BATCH, Math::max);
     List<Optional<Learned>> learned = new ArrayList<>();
+    EntryLog stored = log.unauthenticated();
     for (List<Listed> batch : Lists.partition(unknown, (int) Math.max(1, BATCH_BYTES / largest))) {
-      learned.addAll(ReadAhead.all(log, batch, listed -> read(log, listed)));
+      learned.addAll(ReadAhead.all(log, batch, listed -> read(stored, listed)));
     }
     for (int i = 0; i < unknown.size(); i++) {
       if (learned.get(i).isEmpty()) {
@@ -277,7 +278,7 @@ public final class PresenceCheck {
     List<Damage> damage = new ArrayList<>();
     for (long seq : Iterables.limit(new TreeSet<>(suspects), MOST_CONFIRMED)) {
       try {
-        EntryLog fresh = log.reopened();
+        EntryLog fresh = log.reopened().unauthenticated();
         for (PartReference part : fresh.read(seq).header().parts()) {
           OptionalLong size = fresh.store().size(fresh.names().part(part.set(), part.number()));
           if (!size.equals(OptionalLong.of(part.bytes()))) {

@@ -1,0 +1,35 @@
+package io.lodestone.repository.format;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Encrypts and decrypts with {@code keys}, but lets readers accept what those do not vouch for. */
+@NullMarked
+record LenientCipher(ContentCipher keys) implements ContentCipher {
+  @Override
+  public boolean requiresAuthentication() {
+    return false;
+  }
+
+  @Override
+  public Optional<Encryption> newest() {
+    return keys.newest();
+  }
+
+  @Override
+  public ByteString encrypt(ByteString content, ByteString head) {
+    return keys.encrypt(content, head);
+  }
+
+  @Override
+  public byte[] open(String object, Encryption encryption, ByteString sealed, ByteString head) {
+    return keys.open(object, encryption, sealed, head);
+  }
+
+  @Override
+  public byte[] open(
+      String object, Encryption encryption, ByteString sealed, ByteString head, int expectedBytes) {
+    return keys.open(object, encryption, sealed, head, expectedBytes);
+  }
+}
