@@ -1,10 +1,12 @@
 package io.lodestone.restore.recover;
 
+import com.google.common.io.Closer;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.root.Draft;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -60,7 +62,10 @@ public final class DataReplacement {
   /** Writes the new data. */
   @FunctionalInterface
   public interface Writer {
-    /** The directory does not exist yet. If it stays so, the member is left without data. */
+    /**
+     * The directory does not exist yet. If it stays so, the member is left without data. Its path
+     * may be valid only in this process.
+     */
     void writeTo(Path directory) throws IOException, InterruptedException;
   }
 
@@ -162,11 +167,30 @@ public final class DataReplacement {
       for (DataSwap swap : swaps) {
         swap.prepare(user);
       }
-      writer.writeTo(place(DataSwap::staged));
-      for (DataSwap swap : swaps) {
-        swap.finishStaging(user);
+      try (Closer closer = Closer.create()) {
+        List<Draft> drafts = new ArrayList<>();
+        for (DataSwap swap : swaps) {
+          drafts.add(closer.register(Draft.of(swap.staged())));
+        }
+        write(writer, drafts);
+        for (int index = 0; index < swaps.size(); index++) {
+          swaps.get(index).finishStaging(drafts.get(index), user);
+        }
       }
       record(Progress.STAGED);
+    }
+  }
+
+  private static void write(MemberWriter writer, List<Draft> drafts)
+      throws IOException, InterruptedException {
+    try {
+      writer.writeTo(DataPlace.of(drafts.stream().map(Draft::path).toList()));
+    } catch (IOException e) {
+      IOException explained = e;
+      for (Draft draft : drafts) {
+        explained = draft.explain(explained);
+      }
+      throw explained;
     }
   }
 
@@ -235,7 +259,7 @@ public final class DataReplacement {
   }
 
   private void discardStaged() throws IOException {
-    Files.deleteIfExists(marker(Progress.STAGED));
+    RootFiles.deleteIfExists(marker(Progress.STAGED));
     for (DataSwap swap : swaps) {
       swap.discardStaged();
     }
@@ -291,10 +315,6 @@ public final class DataReplacement {
     return DataPlace.of(folders);
   }
 
-  private DataPlace place(Function<DataSwap, Path> folder) {
-    return DataPlace.of(swaps.stream().map(folder).toList());
-  }
-
   /** A kill can come between the last move and its record, and a reboot then starts the member. */
   Progress progress() throws IOException {
     Progress recorded = recordedProgress();
@@ -340,8 +360,8 @@ public final class DataReplacement {
   }
 
   private void record(Progress step) throws IOException {
-    PrivateFiles.createDirectories(swaps.get(0).folder());
-    DurableFiles.replace(marker(step), "");
+    RootFiles.createDirectories(swaps.get(0).folder());
+    RootFiles.replace(marker(step), "");
   }
 
   private Path marker(Progress step) {

@@ -2,19 +2,20 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.restore.machine.BitnamiScripts;
-import io.lodestone.restore.machine.FileOwners;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.repair.Volumes;
+import io.lodestone.restore.root.Draft;
+import io.lodestone.restore.root.FileOwners;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The renames by which a {@link DataReplacement} exchanges the content of one directory. Every move
@@ -38,6 +40,15 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
 
   /** What etcd, k3s and RKE2 keep of a member. Other files of the directory stay. */
   private static final Set<String> ETCD_DATA = Set.of("member", "proxy", "tombstone");
+
+  /** The names in a directory of data or logs, by which it is told from its neighbours. */
+  private static final Pattern MEMBER_FILES =
+      Pattern.compile(
+          "member|proxy|tombstone|name|member_id|new_member_envs|lost\\+found|lodestone[-.].*|.*\\.(wal|tmp|broken)");
+
+  /** The names in the folder of a swap, before its data are installed. */
+  private static final Pattern OWN_FILES =
+      Pattern.compile("(new|old|undone|displaced|staged|lodestone)([-.].*)?");
 
   static DataSwap ofEtcd(Path directory, String aside) {
     return new DataSwap(directory, directory.resolve(aside), ETCD_DATA::contains, false);
@@ -155,28 +166,42 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
   /** Creates the directory if it is lost, and removes what an interrupted restore has written. */
   void prepare(Optional<String> user) throws IOException {
     FileOwners.createDataDirectory(directory, user);
-    DurableFiles.deleteTree(staged());
-    PrivateFiles.createDirectories(folder());
+    giveDirectoryTo(user);
+    RootFiles.deleteTree(staged());
+    RootFiles.createDirectories(folder());
     updateGuard();
   }
 
-  void finishStaging(Optional<String> user) throws IOException {
-    // After a kill, the folder may have its owner already, while the data were written again.
-    for (Path tree : List.of(staged(), folder())) {
-      if (Files.exists(tree)) {
-        FileOwners.giveToMember(tree, directory, dataIn(directory), user);
-      }
+  /** etcd must be able to write to its directory, which may be a fresh volume or another disk. */
+  private void giveDirectoryTo(Optional<String> user) throws IOException {
+    Optional<FileOwners.Owner> member = FileOwners.ofMember(directory, user);
+    if (member.isPresent()
+        && !Files.getPosixFilePermissions(directory).contains(PosixFilePermission.GROUP_WRITE)) {
+      FileOwners.giveFolder(directory, member.get(), MEMBER_FILES.asMatchPredicate());
     }
-    DurableFiles.syncDirectory(folder());
-    DurableFiles.syncDirectory(DurableFiles.parent(folder()));
+  }
+
+  /** Gives the new data to the member, and makes them the staged ones. */
+  void finishStaging(Draft written, Optional<String> user) throws IOException {
+    Optional<FileOwners.Owner> owner = FileOwners.ofNewData(directory, dataIn(directory), user);
+    if (owner.isPresent()) {
+      FileOwners.giveTree(written.path(), owner.get());
+    }
+    written.publish();
+    if (owner.isPresent()) {
+      FileOwners.giveFolder(folder(), owner.get(), OWN_FILES.asMatchPredicate());
+    }
+    RootFiles.syncDirectory(folder());
+    RootFiles.syncDirectory(DurableFiles.parent(folder()));
   }
 
   /** Deletes the restored data, and their folder unless it has any others. */
   void discardStaged() throws IOException {
-    DurableFiles.deleteTree(staged());
+    Draft.discard(staged());
+    RootFiles.deleteTree(staged());
     for (Path emptied : List.of(old(), folder())) {
       if (Files.isDirectory(emptied) && InPlaceDirectory.content(emptied).isEmpty()) {
-        DurableFiles.deleteTree(emptied);
+        RootFiles.deleteTree(emptied);
       }
     }
     updateGuard();
@@ -196,13 +221,13 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
         && names.stream().noneMatch(name -> name.endsWith(".wal"))) {
       placeGuard();
     } else {
-      Files.deleteIfExists(directory.resolve(MemberDataCheck.WAL_GUARD));
+      RootFiles.deleteIfExists(directory.resolve(MemberDataCheck.WAL_GUARD));
     }
   }
 
   private void placeGuard() throws IOException {
     if (guarded) {
-      DurableFiles.replace(directory.resolve(MemberDataCheck.WAL_GUARD), "");
+      RootFiles.replace(directory.resolve(MemberDataCheck.WAL_GUARD), "");
     }
   }
 
@@ -239,10 +264,8 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
 
   private static void moveMarker(Path from, Path to) throws IOException {
     if (Files.exists(from)) {
-      PrivateFiles.createDirectories(DurableFiles.parent(to));
-      Files.move(from, to, StandardCopyOption.REPLACE_EXISTING);
-      DurableFiles.syncDirectory(DurableFiles.parent(to));
-      DurableFiles.syncDirectory(DurableFiles.parent(from));
+      RootFiles.createDirectories(DurableFiles.parent(to));
+      RootFiles.moveDurably(from, to);
     }
   }
 
@@ -254,7 +277,7 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
     if (!Files.isDirectory(from)) {
       return;
     }
-    PrivateFiles.createDirectories(to);
+    RootFiles.createDirectories(to);
     placeGuard();
     for (Path entry : InPlaceDirectory.content(from)) {
       String name = entry.getFileName().toString();
@@ -263,15 +286,15 @@ record DataSwap(Path directory, Path folder, Predicate<String> isData, boolean g
       }
       Path target = to.resolve(name);
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-        Path displaced = Files.createTempDirectory(folder(), "displaced-").resolve(name);
-        Files.move(intoUse ? target : entry, displaced, StandardCopyOption.ATOMIC_MOVE);
+        Path displaced = RootFiles.createTempDirectory(folder(), "displaced-").resolve(name);
+        RootFiles.move(intoUse ? target : entry, displaced);
       }
       if (Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
-        Files.move(entry, target, StandardCopyOption.ATOMIC_MOVE);
+        RootFiles.move(entry, target);
       }
     }
     for (Path changed : List.of(to, folder(), from)) {
-      DurableFiles.syncDirectory(changed);
+      RootFiles.syncDirectory(changed);
     }
     updateGuard();
   }

@@ -12,9 +12,8 @@ import io.lodestone.restore.machine.EtcdProgram;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.recover.Rejoin.Step;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.digest.HashKv;
-import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,10 +147,10 @@ final class EtcdMembership implements Membership {
   @Override
   public void writeEmptyLog(DataPlace staged, long id) throws IOException {
     Path member = staged.data().resolve("member");
-    PrivateFiles.createDirectories(member.resolve("snap"));
-    JoiningMemberLog.write(PrivateFiles.createDirectories(staged.wal()), clusterId, id);
-    DurableFiles.syncDirectory(member);
-    DurableFiles.syncDirectory(staged.data());
+    RootFiles.createDirectories(member.resolve("snap"));
+    JoiningMemberLog.write(RootFiles.createDirectories(staged.wal()), clusterId, id);
+    RootFiles.syncDirectory(member);
+    RootFiles.syncDirectory(staged.data());
   }
 
   @Override

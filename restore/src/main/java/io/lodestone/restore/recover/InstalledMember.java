@@ -17,10 +17,10 @@ import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.OpenFiles;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.root.Workspace;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.AuthState;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +31,7 @@ import java.util.Optional;
 final class InstalledMember implements LocalMember {
   private final Machine machine;
   private final Optional<RestoreTarget.StoreFormat> storeFormat;
-  private final ScratchDirectory scratch;
+  private final Workspace scratch;
   private Optional<MemberSetup> found = Optional.empty();
 
   /**
@@ -42,7 +42,7 @@ final class InstalledMember implements LocalMember {
       throws IOException {
     this.machine = machine;
     this.storeFormat = storeFormat;
-    this.scratch = ScratchDirectory.create(stateDirectory, "scratch");
+    this.scratch = Workspace.temporary(stateDirectory, "scratch");
   }
 
   @Override

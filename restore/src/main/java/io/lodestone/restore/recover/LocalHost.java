@@ -13,15 +13,13 @@ import io.lodestone.restore.recover.DataReplacement.Progress;
 import io.lodestone.restore.recover.Journal.Stage;
 import io.lodestone.restore.recover.RecoveryHost.MemberData;
 import io.lodestone.restore.recover.RecoveryOverview.Remaining;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.StreamItem.AuthState;
-import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,19 +206,19 @@ final class LocalHost implements RecoveryHost {
   public void receive(long offset, byte[] bytes) throws IOException {
     Path partial = state.received().resolveSibling(state.received().getFileName() + ".partial");
     if (offset == 0) {
-      Files.deleteIfExists(partial);
-      PrivateFiles.createFile(partial);
+      RootFiles.deleteIfExists(partial);
+      RootFiles.append(partial, new byte[0]);
     }
     if (bytes.length > 0) {
-      Files.write(partial, bytes, StandardOpenOption.APPEND);
+      RootFiles.append(partial, bytes);
       return;
     }
     // The proof reads it again, perhaps after a reboot.
-    try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+    try (FileChannel file = RootFiles.open(partial, StandardOpenOption.WRITE)) {
       file.force(true);
     }
-    Files.move(partial, state.received(), StandardCopyOption.ATOMIC_MOVE);
-    DurableFiles.syncDirectory(state.path());
+    RootFiles.move(partial, state.received());
+    RootFiles.syncDirectory(state.path());
   }
 
   @Override
@@ -238,7 +236,7 @@ final class LocalHost implements RecoveryHost {
       boolean stopped = journal.filter(Journal::hasStoppedServices).isPresent();
       Optional<String> undoneAside = plan.undoes().flatMap(this::asideOf);
       giveUpEarlierRun();
-      Files.deleteIfExists(state.received());
+      RootFiles.deleteIfExists(state.received());
       write(
           new Journal(
               Journal.VERSION,
@@ -395,9 +393,9 @@ final class LocalHost implements RecoveryHost {
   @Override
   public Journal finish() throws IOException {
     if (!reached(Stage.DONE)) {
-      Files.deleteIfExists(state.received());
+      RootFiles.deleteIfExists(state.received());
       if (journal().plan().undoes().isPresent()) {
-        Files.deleteIfExists(state.exported());
+        RootFiles.deleteIfExists(state.exported());
       }
       advance(Stage.DONE);
     }
@@ -408,7 +406,7 @@ final class LocalHost implements RecoveryHost {
   public void bringBack() throws IOException, InterruptedException {
     if (!reached(Stage.STOPPING)) {
       swap().revert();
-      Files.deleteIfExists(state.received());
+      RootFiles.deleteIfExists(state.received());
       advance(Stage.UNDONE);
     } else if (!reached(Stage.UNDOING)) {
       advance(Stage.UNDOING);
@@ -430,7 +428,7 @@ final class LocalHost implements RecoveryHost {
   public Journal finishUndo() throws IOException, InterruptedException {
     if (!reached(Stage.UNDONE)) {
       member.startAsBefore(installation());
-      Files.deleteIfExists(state.received());
+      RootFiles.deleteIfExists(state.received());
       advance(Stage.UNDONE);
     }
     return journal();

@@ -11,9 +11,9 @@ import io.lodestone.compare.MemberScan;
 import io.lodestone.compare.ScanPace;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.digest.HashKv;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +111,7 @@ record MemberComparison(EtcdConnection cluster) {
       }
       return Optional.of(expected);
     } finally {
-      Files.delete(file);
+      RootFiles.deleteIfExists(file);
     }
   }
 

@@ -21,6 +21,7 @@ import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.RenamedNode;
 import io.lodestone.restore.machine.StartCheck;
 import io.lodestone.restore.machine.SystemdService;
+import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,7 +172,7 @@ record MemberSetup(
               setup.files(),
               path ->
                   rewritten.contains(path) || (replaces.test(path) && !AgentFiles.includes(path)));
-      Path tree = Files.createTempDirectory(scratch, "files");
+      Path tree = RootFiles.createTempDirectory(scratch, "files");
       if (undoneFiles.isPresent()) {
         FileRestore.undo(
             new Machine(tree, machine.hostName(), Optional.empty()), undoneFiles.get());

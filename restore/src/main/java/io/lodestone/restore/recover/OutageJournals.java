@@ -13,12 +13,14 @@ import io.lodestone.repository.journal.Journal;
 import io.lodestone.repository.journal.JournalLocation;
 import io.lodestone.repository.journal.JournalReplay;
 import io.lodestone.repository.journal.JournalTail;
-import io.lodestone.revisions.files.ScratchDirectory;
+import io.lodestone.restore.root.RootFiles;
+import io.lodestone.restore.root.Workspace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +48,7 @@ final class OutageJournals implements AutoCloseable {
 
   /** Makes a directory for the copy of one file. */
   interface Scratch {
-    ScratchDirectory create() throws IOException;
+    Workspace create() throws IOException;
   }
 
   /** A journal of the lineage that was ahead of its log. */
@@ -179,7 +181,7 @@ final class OutageJournals implements AutoCloseable {
       OutageJournalHost host, OutageJournalHost.Folder folder, String name, FileUse<T> use)
       throws IOException, InterruptedException {
     String file = folder.path() + "/" + name;
-    try (ScratchDirectory copy = scratch.create()) {
+    try (Workspace copy = scratch.create()) {
       if (download(host, file, copy.path().resolve(name)) == 0) {
         return Optional.empty();
       }
@@ -198,7 +200,9 @@ final class OutageJournals implements AutoCloseable {
   }
 
   private static long download(OutageJournalHost host, String file, Path copy) throws IOException {
-    try (OutputStream out = Files.newOutputStream(copy)) {
+    try (OutputStream out =
+        Channels.newOutputStream(
+            RootFiles.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
       long size = 0;
       byte[] bytes;
       do {

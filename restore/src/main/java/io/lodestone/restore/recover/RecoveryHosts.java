@@ -5,13 +5,16 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.UnreachableHostsException;
-import io.lodestone.revisions.files.ScratchDirectory;
+import io.lodestone.restore.root.RootFiles;
+import io.lodestone.restore.root.Workspace;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -159,7 +162,13 @@ final class RecoveryHosts implements AutoCloseable {
       return local.get().exported();
     }
     Path file = scratchFile("survivor.db");
-    try (OutputStream out = Files.newOutputStream(file)) {
+    try (OutputStream out =
+        Channels.newOutputStream(
+            RootFiles.open(
+                file,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE))) {
       long offset = 0;
       for (byte[] bytes = owner.steps().readExport(0);
           bytes.length > 0;
@@ -187,18 +196,18 @@ final class RecoveryHosts implements AutoCloseable {
   }
 
   /** Makes a temporary directory on this machine. The caller closes it. */
-  ScratchDirectory createScratch() throws IOException {
-    return ScratchDirectory.create(temporary, "recover");
+  Workspace createScratch() throws IOException {
+    return Workspace.temporary(temporary, "recover");
   }
 
   private Path scratchFile(String name) throws IOException {
     if (scratch.isEmpty()) {
-      ScratchDirectory directory = createScratch();
-      closer.<Closeable>register(directory::close);
+      Workspace directory = createScratch();
+      closer.register(directory);
       scratch = Optional.of(directory.path());
     }
     Path file = scratch.get().resolve(name);
-    Files.deleteIfExists(file);
+    RootFiles.deleteIfExists(file);
     return file;
   }
 

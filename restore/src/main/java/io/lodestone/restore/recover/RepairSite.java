@@ -4,7 +4,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
-import io.lodestone.restore.machine.FileOwners;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.RepairUnit;
@@ -16,9 +15,10 @@ import io.lodestone.restore.repair.RepairJournal;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.StartHistory;
 import io.lodestone.restore.repair.Volumes;
+import io.lodestone.restore.root.FileOwners;
+import io.lodestone.restore.root.Workspace;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -252,9 +252,9 @@ final class RepairSite {
   }
 
   /** Makes a directory on the data's volume, the only large one that a container has. */
-  ScratchDirectory createScratch() throws IOException {
+  Workspace createScratch() throws IOException {
     FileOwners.createDataDirectory(place().data(), installation.user());
-    return ScratchDirectory.create(place().data(), DataSwap.PREFIX + "scratch");
+    return Workspace.temporary(place().data(), DataSwap.PREFIX + "scratch");
   }
 
   /**

@@ -13,11 +13,10 @@ import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.restore.repair.RepairJournal;
 import io.lodestone.restore.repair.RepairNote;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.users.RecordedUsers;
-import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -111,7 +110,7 @@ public final class StartupRepair {
   public Result run(Access access, RecoveryListener listener)
       throws IOException, InterruptedException {
     Result result = checkAndRepair(access, listener);
-    tryJournal(() -> Files.deleteIfExists(site.refusals().path()), listener);
+    tryJournal(() -> RootFiles.deleteIfExists(site.refusals().path()), listener);
     return result;
   }
 
@@ -206,7 +205,7 @@ public final class StartupRepair {
       throws IOException {
     endAttempt(backup, listener);
     site.recordStart(data);
-    Files.deleteIfExists(site.emptyMarker());
+    RootFiles.deleteIfExists(site.emptyMarker());
   }
 
   /** Reports the last attempt if its data are installed, and takes it back if not. */
@@ -234,6 +233,7 @@ public final class StartupRepair {
       RepairBackup backup,
       RecoveryListener listener)
       throws IOException, InterruptedException {
+    starting.installation().requireNoForeignLink(machine);
     site.load();
     endAttempt(backup, listener);
     DataCondition data = progressCheck(access, listener).withProvenLoss(starting.check(0));
@@ -296,8 +296,8 @@ public final class StartupRepair {
       case START_EMPTY -> {
         site.save(site.journal().emptied(site.now()));
         site.recordEmptyStart();
-        Files.delete(site.emptyMarker());
-        DurableFiles.syncDirectory(site.place().data());
+        RootFiles.deleteIfExists(site.emptyMarker());
+        RootFiles.syncDirectory(site.place().data());
       }
       case REJOIN, RESTORE -> {
         if (!replaceData(decision, found, throttle, listener)) {

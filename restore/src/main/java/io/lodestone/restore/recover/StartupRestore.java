@@ -16,8 +16,8 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.recover.RepairBackup.Newest;
 import io.lodestone.restore.recover.StartingMember.Salvaged;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.root.Workspace;
 import io.lodestone.restore.users.RecordedUsers;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +68,7 @@ record StartupRestore(RepairFindings found, RecoveryListener listener) {
       restore(requireNewest(fromBackup(backup, found.revision(), Optional.empty()), unstored));
       return;
     }
-    try (ScratchDirectory scratch = found.site().createScratch()) {
+    try (Workspace scratch = found.site().createScratch()) {
       restore(requireNewest(choose(backup, scratch.path().resolve("salvaged.db")), unstored));
     }
   }

@@ -13,8 +13,8 @@ import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -61,11 +61,10 @@ final class StateDirectory implements AutoCloseable {
     Path path = machine.resolve(PATH);
     FileChannel lock;
     try {
-      Files.createDirectories(DurableFiles.parent(path));
-      PrivateFiles.createDirectories(path);
+      RootFiles.createOpenDirectories(DurableFiles.parent(path));
+      RootFiles.createDirectories(path);
       lock =
-          PrivateFiles.open(
-              path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          RootFiles.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (AccessDeniedException e) {
       throw new LodestoneException(
           "cannot write to " + PATH + " on " + machine.hostName(), "run the recovery as root", e);
@@ -118,8 +117,7 @@ final class StateDirectory implements AutoCloseable {
 
   /** Records that a run replaces all files that differ, so that it also does when it is resumed. */
   void recordReplacingFiles(String aside) throws IOException {
-    DurableFiles.replace(
-        PrivateFiles.createDirectories(path.resolve(aside)).resolve(REPLACE_FILES), "");
+    RootFiles.replace(RootFiles.createDirectories(path.resolve(aside)).resolve(REPLACE_FILES), "");
   }
 
   boolean isReplacingFiles(String aside) {
@@ -160,7 +158,7 @@ final class StateDirectory implements AutoCloseable {
   }
 
   void deleteRejoinJournal() throws IOException {
-    Files.deleteIfExists(path.resolve(REJOIN));
+    RootFiles.deleteIfExists(path.resolve(REJOIN));
   }
 
   private static <T> Optional<T> read(
@@ -193,11 +191,11 @@ final class StateDirectory implements AutoCloseable {
 
   /** When this returns, the journal is on disk. */
   void write(Journal journal) throws IOException {
-    DurableFiles.replace(path.resolve(JOURNAL), JSON.writeValueAsString(journal));
+    RootFiles.replace(path.resolve(JOURNAL), JSON.writeValueAsString(journal));
   }
 
   void write(RejoinJournal journal) throws IOException {
-    DurableFiles.replace(path.resolve(REJOIN), JSON.writeValueAsString(journal));
+    RootFiles.replace(path.resolve(REJOIN), JSON.writeValueAsString(journal));
   }
 
   @Override

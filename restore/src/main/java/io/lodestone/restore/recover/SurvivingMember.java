@@ -13,6 +13,7 @@ import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.StoppedMember;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
@@ -44,7 +45,7 @@ record SurvivingMember(DataPlace place) {
 
   /** Takes the log to its last entry, since acknowledged writes may be among those. */
   RecoveryHost.Export export(Path file, Path scratch) throws IOException, InterruptedException {
-    Files.deleteIfExists(file);
+    RootFiles.deleteIfExists(file);
     StoppedMember member =
         RestoreSource.memberDirectory(place.data())
             .withWalDirectory(place.wal())

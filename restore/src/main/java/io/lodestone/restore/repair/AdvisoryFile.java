@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.FailureText;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public record AdvisoryFile<T>(Path path, Class<T> type) {
   public void write(T value) throws IOException {
     ObjectNode fields = JSON.createObjectNode().put("version", VERSION);
     fields.setAll(JSON.<ObjectNode>valueToTree(value));
-    PrivateFiles.createDirectories(DurableFiles.parent(path));
-    DurableFiles.replace(path, JSON.writeValueAsString(fields));
+    RootFiles.createDirectories(DurableFiles.parent(path));
+    RootFiles.replace(path, JSON.writeValueAsString(fields));
   }
 }

@@ -11,8 +11,8 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -112,8 +112,8 @@ public record RepairJournal(
 
   /** When this returns, the journal is on disk. */
   public void write(Path file) throws IOException {
-    PrivateFiles.createDirectories(DurableFiles.parent(file));
-    DurableFiles.replace(file, JSON.writeValueAsString(this));
+    RootFiles.createDirectories(DurableFiles.parent(file));
+    RootFiles.replace(file, JSON.writeValueAsString(this));
   }
 
   public List<Long> attemptedClusterIds() {

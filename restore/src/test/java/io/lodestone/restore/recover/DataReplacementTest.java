@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.restore.machine.BitnamiScripts;
-import io.lodestone.restore.machine.FileOwners;
+import io.lodestone.restore.root.FileOwners;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.io.Resources;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -72,10 +72,6 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
     if (Files.exists(folder.resolve(SANDBOX)) || Files.exists(machine.resolve(PACKAGED_SANDBOX))) {
       return;
     }
-    if (Files.notExists(folder)) {
-      Files.createDirectory(folder);
-      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
     writeReadable(folder.resolve(SANDBOX), sandboxText());
   }
 
@@ -84,7 +80,7 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
    */
   private void allowObservation() throws IOException, InterruptedException {
     if (needsObservation()) {
-      FileOwners.createOpenDirectories(machine.resolve(PATH + ".d"));
+
       writeReadable(
           machine.resolve(OBSERVATION),
           sandboxText()
@@ -124,15 +120,14 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
   static void deleteFiles(Machine machine) throws IOException {
     String sandbox = PATH + ".d/" + SANDBOX;
     if (machine.text(sandbox).equals(Optional.of(sandboxText()))) {
-      Files.delete(machine.resolve(sandbox));
+      RootFiles.deleteIfExists(machine.resolve(sandbox));
     }
-    Files.deleteIfExists(machine.resolve(OBSERVATION));
-    Files.deleteIfExists(machine.resolve(PATH));
+    RootFiles.deleteIfExists(machine.resolve(OBSERVATION));
+    RootFiles.deleteIfExists(machine.resolve(PATH));
   }
 
   private static void writeReadable(Path file, String text) throws IOException {
-    DurableFiles.replace(file, text);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    RootFiles.write(file, text, RootFiles.PUBLIC);
   }
 
   /** The file with the unit's variables. */

@@ -1,9 +1,8 @@
 package io.lodestone.restore.machine;
 
-import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -230,9 +229,7 @@ public final class BitnamiScripts {
 
   /** Records the id of a member whose data we have written, and drops the log of an earlier one. */
   public static void writeMemberId(Path dataDirectory, long id) throws IOException {
-    if (Files.deleteIfExists(removalLog(dataDirectory))) {
-      DurableFiles.syncDirectory(DurableFiles.parent(dataDirectory));
-    }
-    DurableFiles.replace(dataDirectory.resolve(MEMBER_ID), Long.toHexString(id) + "\n");
+    RootFiles.deleteDurably(removalLog(dataDirectory));
+    RootFiles.replace(dataDirectory.resolve(MEMBER_ID), Long.toHexString(id) + "\n");
   }
 }

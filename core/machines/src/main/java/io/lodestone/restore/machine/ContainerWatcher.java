@@ -1,6 +1,7 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.io.Resources;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +133,7 @@ record ContainerWatcher(AgentUnit agent, Installation installation) implements S
     if (!files.isEmpty()) {
       new Systemctl(machine).stop(unitOf(container));
       for (Path file : files) {
-        Files.delete(file);
+        RootFiles.deleteIfExists(file);
       }
       new Systemctl(machine).reload();
     }

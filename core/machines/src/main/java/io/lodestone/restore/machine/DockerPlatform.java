@@ -5,9 +5,8 @@ import com.google.common.collect.Lists;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
-import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -133,7 +132,7 @@ final class DockerPlatform implements Platform {
   @Override
   public void stop(Machine machine, Installation installation)
       throws IOException, InterruptedException {
-    Files.deleteIfExists(
+    RootFiles.deleteIfExists(
         machine.resolve(ContainerWatcher.restartFile(installation.member().name())));
     installation.member().stop(machine);
   }
@@ -177,7 +176,7 @@ final class DockerPlatform implements Platform {
         unitState.equals("failed") || found.filter(InspectedContainer::hasCrashed).isPresent();
     Path restartFile = machine.resolve(ContainerWatcher.restartFile(container.name()));
     if (restart || crashed) {
-      DurableFiles.replace(
+      RootFiles.replace(
           restartFile, ProcessHandle.current().pid() + " " + container.unit().orElse("") + "\n");
     }
     installation.member().stop(machine);
@@ -189,7 +188,7 @@ final class DockerPlatform implements Platform {
       if (restart) {
         start(machine, installation);
       }
-      Files.deleteIfExists(restartFile);
+      RootFiles.deleteIfExists(restartFile);
     }
   }
 

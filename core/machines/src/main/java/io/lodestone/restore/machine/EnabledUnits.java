@@ -1,8 +1,7 @@
 package io.lodestone.restore.machine;
 
-import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,7 @@ public record EnabledUnits(Machine machine, Installation installation, Path fold
 
   /** Adds a unit to those that {@link #enable} enables, also in a run that is resumed. */
   void schedule(String unit) throws IOException {
-    DurableFiles.replace(PrivateFiles.createDirectories(folder).resolve(unit), "");
+    RootFiles.replace(RootFiles.createDirectories(folder).resolve(unit), "");
   }
 
   private boolean isScheduled(SystemdService service) {

@@ -7,6 +7,7 @@ import io.lodestone.kubernetes.codec.ValueSample;
 import io.lodestone.kubernetes.print.KubectlYaml;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -124,10 +125,10 @@ public final class EncryptionCheck {
       throws IOException {
     List<EncryptionSections> all = new ArrayList<>();
     for (KeptFile file : files) {
-      Path copy = Files.createTempFile(scratch, "encryption", ".yaml");
+      Path copy = RootFiles.createTempDirectory(scratch, "encryption").resolve("encryption.yaml");
+      RootFiles.append(copy, file.content().orElseThrow().toByteArray());
       try {
-        all.add(
-            EncryptionSections.read(Files.write(copy, file.content().orElseThrow().toByteArray())));
+        all.add(EncryptionSections.read(copy));
       } catch (InvalidConfigException e) {
         // It was kept while somebody was editing it. A key that only it has is reported as missing.
         LoggerFactory.getLogger(EncryptionCheck.class)

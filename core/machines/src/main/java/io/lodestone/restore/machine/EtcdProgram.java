@@ -1,9 +1,9 @@
 package io.lodestone.restore.machine;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.root.RootPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,43 +16,15 @@ import java.util.regex.Pattern;
 public final class EtcdProgram {
   private static final Pattern VERSION = Pattern.compile("etcd Version: (\\S+)");
   private static final Pattern MINOR = Pattern.compile("3\\.(\\d{1,4})");
-  private static final int NO_GROUP = 65534;
 
   private EtcdProgram() {}
 
-  /** Returns its version; empty if it cannot parse these flags. */
+  /** Returns its version; empty if it cannot parse these flags. Root runs it as its owner. */
   public static Optional<String> version(Path etcd, List<String> flags)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(etcd.toString(), "--version"));
-    command.addAll(flags);
-    return printedVersion(command);
-  }
-
-  /**
-   * Returns its version, if it can be asked. Root runs it as the file's owner, who could otherwise
-   * gain root's rights by replacing it.
-   */
-  static Optional<String> versionAsOwner(Path etcd) throws IOException, InterruptedException {
-    Object owner = Files.getAttribute(etcd, "unix:uid");
-    if (!"root".equals(System.getProperty("user.name")) || Integer.valueOf(0).equals(owner)) {
-      return version(etcd, List.of());
-    }
-    Optional<Path> setpriv = Machine.local().program("setpriv");
-    return setpriv.isEmpty()
-        ? Optional.empty()
-        : printedVersion(
-            List.of(
-                setpriv.get().toString(),
-                "--reuid=" + owner,
-                "--regid=" + NO_GROUP,
-                "--clear-groups",
-                etcd.toString(),
-                "--version"));
-  }
-
-  private static Optional<String> printedVersion(List<String> command)
-      throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    List<String> arguments = new ArrayList<>(List.of("--version"));
+    arguments.addAll(flags);
+    ProcessBuilder builder = RootPrograms.isolatedAsOwner(etcd, arguments);
     // Older releases do not even print their version on Arm without this.
     builder.environment().put("ETCD_UNSUPPORTED_ARCH", "arm64");
     Process process = builder.start();

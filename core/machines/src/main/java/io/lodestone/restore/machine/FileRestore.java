@@ -3,15 +3,12 @@ package io.lodestone.restore.machine;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -131,8 +128,9 @@ public final class FileRestore {
           && (Files.notExists(own) || needsWriting(file, own))
           && !KeptUnits.isAlias(file, notes)) {
         Path place = Machine.below(tree, file.path());
-        PrivateFiles.createDirectories(DurableFiles.parent(place));
-        Files.write(place, content.get().toByteArray());
+        RootFiles.createDirectories(DurableFiles.parent(place));
+        RootFiles.deleteIfExists(place);
+        RootFiles.append(place, content.get().toByteArray());
       }
     }
     return machine.withPreview(tree);
@@ -149,12 +147,19 @@ public final class FileRestore {
     return pending;
   }
 
+  /** Fails with a hint if {@link #putBack} would meet another user's link. Changes nothing. */
+  void requireNoForeignLink() throws IOException {
+    for (KeptFile file : pending()) {
+      RootFiles.requireNoForeignLink(DurableFiles.parent(machine.resolve(file.path())));
+    }
+  }
+
   /** Makes the restored files below these paths older than any copy of them in the data. */
   public void backdate(List<Path> paths) throws IOException {
     for (KeptFile file : kept) {
       Path place = machine.resolve(file.path());
       if (paths.stream().anyMatch(Path.of(file.path())::startsWith) && Files.isRegularFile(place)) {
-        Files.setLastModifiedTime(place, LONG_AGO);
+        RootFiles.setLastModifiedTime(place, LONG_AGO);
       }
     }
   }
@@ -180,7 +185,7 @@ public final class FileRestore {
           copy(place, Machine.below(saved, path));
         }
         write(file, place);
-        FileOwners.relabel(machine, place);
+        SelinuxLabels.relabel(machine, place);
       }
     }
   }
@@ -198,26 +203,20 @@ public final class FileRestore {
 
   /** A link whose target is missing becomes a plain file or directory. */
   private void write(KeptFile file, Path place) throws IOException {
-    Files.createDirectories(DurableFiles.parent(place));
-    Path partial = partial(place);
-    Files.deleteIfExists(partial);
+    RootFiles.createOpenDirectories(DurableFiles.parent(place));
     Optional<String> target = notes.linkTarget(file.path());
-    Optional<ByteString> content = file.content();
     if (target.isPresent()
         && Files.exists(place.resolveSibling(target.get()))
         && (isAbsent(place) || !differs(file, place.resolveSibling(target.get())))) {
-      Files.createSymbolicLink(partial, Path.of(target.get()));
+      RootFiles.installLink(place, Path.of(target.get()));
     } else {
-      if (content.isPresent()) {
-        Files.write(
-            PrivateFiles.createFile(partial), content.get().toByteArray(), StandardOpenOption.SYNC);
-      } else {
-        PrivateFiles.createDirectory(partial);
-      }
-      FileOwners.setOwner(partial, file.owner(), Optional.of(file.group()));
-      Files.setAttribute(partial, "unix:mode", file.mode());
+      RootFiles.install(
+          place,
+          file.content().map(ByteString::toByteArray),
+          file.owner(),
+          file.group(),
+          file.mode());
     }
-    publish(partial, place);
   }
 
   /** Brings back the files that {@link #putBack} has saved. The services must be stopped. */
@@ -233,28 +232,7 @@ public final class FileRestore {
   }
 
   private static void copy(Path from, Path to) throws IOException {
-    PrivateFiles.createDirectories(DurableFiles.parent(to));
-    Path partial =
-        Files.copy(
-            from,
-            partial(to),
-            LinkOption.NOFOLLOW_LINKS,
-            StandardCopyOption.COPY_ATTRIBUTES,
-            StandardCopyOption.REPLACE_EXISTING);
-    if (!Files.isSymbolicLink(partial)) {
-      try (FileChannel channel = FileChannel.open(partial)) {
-        channel.force(true);
-      }
-    }
-    publish(partial, to);
-  }
-
-  private static Path partial(Path place) {
-    return place.resolveSibling("." + place.getFileName() + ".lodestone");
-  }
-
-  private static void publish(Path partial, Path place) throws IOException {
-    Files.move(partial, place, StandardCopyOption.ATOMIC_MOVE);
-    DurableFiles.syncDirectory(DurableFiles.parent(place));
+    RootFiles.createDirectories(DurableFiles.parent(to));
+    RootFiles.copy(from, to);
   }
 }

@@ -3,7 +3,9 @@ package io.lodestone.restore.machine;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -158,5 +160,20 @@ public record Installation(
         .filter(StaticPod.class::isInstance)
         .map(StaticPod.class::cast)
         .toList();
+  }
+
+  /** Fails with a hint if root would reach the member's data through another user's link. */
+  public void requireNoForeignLink(Machine machine) throws IOException {
+    String wal = walDirectory.orElse(dataDirectory + "/member/wal");
+    RootFiles.requireNoForeignLink(machine.resolve(dataDirectory + "/member/snap/db"));
+    RootFiles.requireNoForeignLink(machine.resolve(wal));
+    for (String folder : List.of(wal, dataDirectory + "/member/snap")) {
+      if (Files.isReadable(machine.resolve(folder))
+          && RootFiles.isShared(machine.resolve(folder))) {
+        for (String name : machine.list(folder)) {
+          RootFiles.requireNoForeignLink(machine.resolve(folder + "/" + name));
+        }
+      }
+    }
   }
 }

@@ -3,14 +3,12 @@ package io.lodestone.restore.machine;
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.lodestone.json.RecordCodec;
-import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,12 +95,12 @@ public record InstallationRecord(
                 ? Optional.of(service.container())
                 : Optional.empty());
     if (!read(machine, member.name()).equals(Optional.of(present))) {
-      FileOwners.createOpenDirectories(machine.resolve("/var/lib"));
-      PrivateFiles.createDirectories(machine.resolve(FOLDER));
-      DurableFiles.replace(
+      RootFiles.createOpenDirectories(machine.resolve("/var/lib"));
+      RootFiles.createDirectories(machine.resolve(FOLDER));
+      RootFiles.write(
           machine.resolve(pathOf(member.name())),
           new String(CODEC.write(present), StandardCharsets.UTF_8) + "\n",
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+          RootFiles.PRIVATE);
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.restore.root.RootPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -101,10 +102,13 @@ public record Machine(Path root, String hostName, Optional<Path> preview) {
   }
 
   Optional<Path> program(String name) {
+    return programs(name).findFirst();
+  }
+
+  private Stream<Path> programs(String name) {
     return PROGRAM_FOLDERS.stream()
         .map(folder -> resolve(folder + "/" + name))
-        .filter(Files::isExecutable)
-        .findFirst();
+        .filter(Files::isExecutable);
   }
 
   public Outcome run(String name, String... arguments) throws IOException, InterruptedException {
@@ -121,14 +125,17 @@ public record Machine(Path root, String hostName, Optional<Path> preview) {
       Optional<Duration> timeout, Map<String, String> variables, String name, String... arguments)
       throws IOException, InterruptedException {
     Path program =
-        program(name)
+        programs(name)
+            .filter(RootPrograms::isTrusted)
+            .findFirst()
+            .or(() -> program(name))
             .orElseThrow(
                 () ->
                     new LodestoneException(
                         hostName + " has no program " + name,
                         "install it into one of " + String.join(", ", PROGRAM_FOLDERS)));
     List<String> command = Lists.asList(program.toString(), arguments);
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = RootPrograms.trusted(command).redirectErrorStream(true);
     builder.environment().putAll(variables);
     Process process = builder.start();
     timeout.ifPresent(

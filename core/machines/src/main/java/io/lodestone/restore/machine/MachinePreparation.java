@@ -5,6 +5,8 @@ import com.google.common.collect.Sets;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.EnabledUnitsNote;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.root.FileOwners;
+import io.lodestone.restore.root.ForeignLinkException;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +55,12 @@ public record MachinePreparation(
                 .filter(group -> !users.contains(group))
                 .toList());
     List<StartProblem> problems = new ArrayList<>(check.problems());
+    try {
+      files.requireNoForeignLink();
+      check.installation().requireNoForeignLink(machine);
+    } catch (ForeignLinkException e) {
+      problems.add(new StartProblem("on " + machine.hostName() + ", " + e.getMessage(), e.hint()));
+    }
     if (!(users.isEmpty() && groups.isEmpty()) && !accounts.canCreate()) {
       problems.add(
           new StartProblem(
@@ -130,7 +138,7 @@ public record MachinePreparation(
         highest = DurableFiles.parent(highest);
       }
       FileOwners.createDataDirectory(machine.resolve(directory), enabled.installation().user());
-      FileOwners.relabel(machine, highest);
+      SelinuxLabels.relabel(machine, highest);
     }
     for (String unit : units) {
       enabled.schedule(unit);

@@ -1,17 +1,17 @@
 package io.lodestone.restore.machine;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.root.Draft;
+import io.lodestone.restore.root.FileOwners;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +30,7 @@ public final class MemberReceiver implements MemberHost {
   private final Machine machine;
   private final Optional<String> unit;
   private Optional<Installation> offered = Optional.empty();
+  private Optional<Draft> draft = Optional.empty();
 
   private MemberReceiver(Machine machine, Optional<String> unit) {
     this.machine = machine;
@@ -43,7 +44,12 @@ public final class MemberReceiver implements MemberHost {
    */
   public static void serve(Machine machine, Optional<String> unit, BufferedReader in, Writer out)
       throws IOException {
-    PROTOCOL.serve(new MemberReceiver(machine, unit), in, out);
+    MemberReceiver receiver = new MemberReceiver(machine, unit);
+    try {
+      PROTOCOL.serve(receiver, in, out);
+    } finally {
+      receiver.discardDraft();
+    }
   }
 
   @Override
@@ -51,9 +57,11 @@ public final class MemberReceiver implements MemberHost {
     Installation installation = new InstallationFinder(machine).find(unit);
     requireSuitable(machine, installation, identity.split(" ", -1)[0]);
     offered = Optional.of(installation);
+    RootFiles.requireNoForeignLink(data());
     if (Files.notExists(data())) {
       FileOwners.createDataDirectory(DurableFiles.parent(data()), installation.user());
-      DurableFiles.deleteTree(partial());
+      discardDraft();
+      draft = Optional.of(Draft.replacing(data()));
       return true;
     }
     Path receipt = data().resolve(RECEIPT);
@@ -70,15 +78,13 @@ public final class MemberReceiver implements MemberHost {
 
   @Override
   public void append(String path, byte[] bytes) throws IOException {
-    Path file = partial().resolve(path).normalize();
-    if (!file.startsWith(partial())) {
+    Path inside = Path.of(path).normalize();
+    Path file = partial().resolve(inside);
+    if (inside.isAbsolute() || inside.startsWith("..")) {
       throw new IOException("a file is outside the data directory: " + path);
     }
-    PrivateFiles.createDirectories(DurableFiles.parent(file));
-    try (FileChannel channel =
-        PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      Channels.newOutputStream(channel).write(bytes);
-    }
+    RootFiles.createDirectories(DurableFiles.parent(file));
+    RootFiles.append(file, bytes);
   }
 
   @Override
@@ -87,16 +93,23 @@ public final class MemberReceiver implements MemberHost {
     Optional<String> user = offered.orElseThrow().user();
     try (Stream<Path> files = Files.walk(partial())) {
       for (Path file : files.toList()) {
-        if (user.isPresent()) {
-          FileOwners.setOwner(file, user.get(), Optional.empty());
-        }
-        try (FileChannel channel = FileChannel.open(file)) {
+        try (FileChannel channel = RootFiles.open(file, StandardOpenOption.READ)) {
           channel.force(true);
         }
       }
     }
-    Files.move(partial(), data(), StandardCopyOption.ATOMIC_MOVE);
-    DurableFiles.syncDirectory(DurableFiles.parent(data()));
+    if (user.isPresent()) {
+      FileOwners.giveTree(partial(), FileOwners.lookUp(data(), user.get(), Optional.empty()));
+    }
+    draft.orElseThrow().publish();
+    discardDraft();
+  }
+
+  private void discardDraft() throws IOException {
+    if (draft.isPresent()) {
+      draft.get().close();
+      draft = Optional.empty();
+    }
   }
 
   @Override
@@ -114,7 +127,7 @@ public final class MemberReceiver implements MemberHost {
   }
 
   private Path partial() {
-    return data().resolveSibling("member.partial");
+    return draft.orElseThrow().path();
   }
 
   private static void requireSuitable(Machine machine, Installation installation, String peerUrl) {

@@ -5,7 +5,7 @@ import com.google.common.collect.Sets;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
-import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -233,7 +233,7 @@ record RancherPlatform(Installation.Kind kind, Optional<String> afterStop) imple
   @Override
   public void completeData(Path dataDirectory, String memberName) throws IOException {
     if (Files.notExists(dataDirectory.resolve("name"))) {
-      DurableFiles.replace(dataDirectory.resolve("name"), memberName);
+      RootFiles.replace(dataDirectory.resolve("name"), memberName);
     }
   }
 }

@@ -12,6 +12,7 @@ import io.lodestone.api.Remedy;
 import io.lodestone.concurrent.Processes;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.root.RootPrograms;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -108,7 +109,7 @@ public final class RemoteCalls<T extends AutoCloseable> {
   }
 
   private static Process start(List<String> command) throws IOException {
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    return RootPrograms.trusted(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
   private final class Client extends AbstractInvocationHandler {

@@ -3,6 +3,7 @@ package io.lodestone.restore.machine;
 import com.google.common.hash.Hashing;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.ShellWords;
+import io.lodestone.restore.root.RootPrograms;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -249,7 +250,7 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
     }
   }
 
-  private static ProcessBuilder reporting(List<String> command) {
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+  private static ProcessBuilder reporting(List<String> command) throws IOException {
+    return RootPrograms.trusted(command).redirectError(ProcessBuilder.Redirect.INHERIT);
   }
 }

@@ -1,13 +1,12 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.io.Resources;
-import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,9 +46,9 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   @Override
   public void remove() throws IOException, InterruptedException {
     for (String file : List.of(etcdUnit + DROP_IN, name(), guardName())) {
-      Files.deleteIfExists(agent.machine().resolve(FOLDER + file));
+      RootFiles.deleteIfExists(agent.machine().resolve(FOLDER + file));
     }
-    Files.deleteIfExists(agent.machine().resolve(RUNTIME_DIRECTORY + etcdUnit + ".unchecked"));
+    RootFiles.deleteIfExists(agent.machine().resolve(RUNTIME_DIRECTORY + etcdUnit + ".unchecked"));
     new Systemctl(agent.machine()).reload();
   }
 
@@ -138,9 +137,6 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   }
 
   static void write(Machine machine, String name, String text) throws IOException {
-    Path file = machine.resolve(FOLDER + name);
-    FileOwners.createOpenDirectories(DurableFiles.parent(file));
-    DurableFiles.replace(file, text);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    RootFiles.write(machine.resolve(FOLDER + name), text, RootFiles.PUBLIC);
   }
 }

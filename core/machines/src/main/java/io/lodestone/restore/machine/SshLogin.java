@@ -1,5 +1,6 @@
 package io.lodestone.restore.machine;
 
+import io.lodestone.restore.root.RootPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ public final class SshLogin {
   private static boolean logsInWithoutPrompt(List<String> ssh, String host)
       throws IOException, InterruptedException {
     Process trial =
-        new ProcessBuilder(
+        RootPrograms.trusted(
                 with(ssh, "-n", "-oBatchMode=yes", "-oConnectTimeout=5", "--", host, "true"))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -1,5 +1,6 @@
 package io.lodestone.restore.machine;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,7 +97,11 @@ public record StartCheck(
             .flatMap(MemberDescription::program)
             .flatMap(name -> name.startsWith("/") ? preview.find(name) : preview.program(name))
             .filter(Files::isExecutable);
-    return etcd.isEmpty() ? Optional.empty() : EtcdProgram.versionAsOwner(etcd.get());
+    try {
+      return etcd.isEmpty() ? Optional.empty() : EtcdProgram.version(etcd.get(), List.of());
+    } catch (LodestoneException e) {
+      return Optional.empty(); // It is another user's, and the machine cannot run it as that user.
+    }
   }
 
   /** Returns what keeps the member from starting on this very machine. */

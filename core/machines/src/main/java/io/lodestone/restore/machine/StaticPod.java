@@ -3,13 +3,13 @@ package io.lodestone.restore.machine;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -226,10 +226,8 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
 
   static void move(Path from, Path to) throws IOException {
     if (Files.exists(from)) {
-      Files.createDirectories(DurableFiles.parent(to));
-      Files.move(from, to, StandardCopyOption.REPLACE_EXISTING);
-      DurableFiles.syncDirectory(DurableFiles.parent(to));
-      DurableFiles.syncDirectory(DurableFiles.parent(from));
+      RootFiles.createOpenDirectories(DurableFiles.parent(to));
+      RootFiles.moveDurably(from, to);
     }
   }
 }

@@ -3,6 +3,8 @@ package io.lodestone.restore.machine;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.root.FileOwners;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -187,10 +189,10 @@ record UnitInstaller(Machine machine, String unit, String command, Optional<Stri
   /** The member must also be able to read the certificates that the operator has put there. */
   private void writeFiles(Map<String, String> files) throws IOException {
     for (Map.Entry<String, String> file : files.entrySet()) {
-      SystemFiles.write(
+      RootFiles.write(
           machine.resolve(PKI + file.getKey()),
           Base64.getDecoder().decode(file.getValue()),
-          SystemFiles.PRIVATE);
+          RootFiles.PRIVATE);
     }
     if (user.isPresent()) {
       for (String name : memberFiles()) {
@@ -208,11 +210,11 @@ record UnitInstaller(Machine machine, String unit, String command, Optional<Stri
     String etcd = "/" + machine.root().relativize(program());
     StringBuilder text = new StringBuilder();
     new TreeMap<>(variables).forEach((name, value) -> text.append(assignment(name, value)));
-    SystemFiles.write(machine.resolve(VARIABLES), text.toString(), SystemFiles.PUBLIC);
+    RootFiles.write(machine.resolve(VARIABLES), text.toString(), RootFiles.PUBLIC);
     if (lacksUnit()) {
-      SystemFiles.write(unitFile(), UNIT.formatted(OWN_USER, etcd, OPEN_FILES), SystemFiles.PUBLIC);
+      RootFiles.write(unitFile(), UNIT.formatted(OWN_USER, etcd, OPEN_FILES), RootFiles.PUBLIC);
     }
-    SystemFiles.write(dropIn(), DROP_IN.formatted(VARIABLES, etcd), SystemFiles.PUBLIC);
+    RootFiles.write(dropIn(), DROP_IN.formatted(VARIABLES, etcd), RootFiles.PUBLIC);
   }
 
   private static String assignment(String name, String value) {
@@ -243,13 +245,13 @@ record UnitInstaller(Machine machine, String unit, String command, Optional<Stri
   @Override
   public void setInitialCluster(String members) throws IOException {
     Path file = machine.resolve(VARIABLES);
-    SystemFiles.write(
+    RootFiles.write(
         file,
         TextFile.read(file)
             .replaceAll(
                 "(?m)^" + INITIAL_CLUSTER + "=.*\\R?",
                 Matcher.quoteReplacement(assignment(INITIAL_CLUSTER, members))),
-        SystemFiles.PUBLIC);
+        RootFiles.PUBLIC);
   }
 
   @Override
@@ -263,22 +265,22 @@ record UnitInstaller(Machine machine, String unit, String command, Optional<Stri
       Path data = machine.resolve(MemberInstaller.dataDirectory(name));
       if (Files.exists(data)) {
         release(data, before);
-        SystemFiles.move(
+        RootFiles.moveDurably(
             data, data.resolveSibling(name + ".removed-" + Instant.now().getEpochSecond()));
       }
-      SystemFiles.delete(machine.resolve(InstallationRecord.pathOf(unit)));
-      SystemFiles.delete(dropIn());
+      RootFiles.deleteDurably(machine.resolve(InstallationRecord.pathOf(unit)));
+      RootFiles.deleteDurably(dropIn());
     }
-    SystemFiles.delete(machine.resolve(VARIABLES));
+    RootFiles.deleteDurably(machine.resolve(VARIABLES));
     for (String file : memberFiles()) {
       if (before.files().contains(file)) {
         release(machine.resolve(PKI + file), before);
       } else {
-        SystemFiles.delete(machine.resolve(PKI + file));
+        RootFiles.deleteDurably(machine.resolve(PKI + file));
       }
     }
     if (before.lacksService()) {
-      SystemFiles.delete(unitFile());
+      RootFiles.deleteDurably(unitFile());
     }
     if (before.lacksUser() && user.isPresent()) {
       new SystemUsers(machine).deleteUser(user.get());

@@ -43,10 +43,10 @@ final class EtcdProgramTest {
     try {
       Files.writeString(etcd, "#!/bin/sh\necho etcd Version: 3.5.$(id -u)\n");
       Files.setPosixFilePermissions(etcd, PosixFilePermissions.fromString("rwx------"));
-      assertThat(EtcdProgram.versionAsOwner(etcd)).contains("3.5.0");
+      assertThat(EtcdProgram.version(etcd, List.of())).contains("3.5.0");
 
       Files.setAttribute(etcd, "unix:uid", 4321);
-      assertThat(EtcdProgram.versionAsOwner(etcd)).contains("3.5.4321");
+      assertThat(EtcdProgram.version(etcd, List.of())).contains("3.5.4321");
     } finally {
       Files.delete(etcd);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.restore.root.RootFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -194,12 +195,12 @@ abstract class PlatformContract {
 
   /** A folder has no users of its own, so the member gets the test's. */
   private void provideProgramAndUser() throws Exception {
-    SystemFiles.write(machine.resolve(member.program().orElseThrow()), "", "rwxr-xr-x");
+    RootFiles.write(machine.resolve(member.program().orElseThrow()), "", "rwxr-xr-x");
     if (installation.user().isPresent()) {
-      SystemFiles.write(
+      RootFiles.write(
           machine.resolve(RepairUnit.FOLDER + member.name() + ".d/user.conf"),
           "[Service]\nUser=" + System.getProperty("user.name"),
-          SystemFiles.PUBLIC);
+          RootFiles.PUBLIC);
     }
   }
 

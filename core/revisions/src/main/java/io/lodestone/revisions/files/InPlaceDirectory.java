@@ -159,6 +159,11 @@ public final class InPlaceDirectory {
     }
   }
 
+  /** Returns a name for unfinished work, which does not count as {@linkplain #content content}. */
+  public static String partialName(String purpose) {
+    return PARTIAL + "-" + purpose;
+  }
+
   private static boolean isPartial(String name) {
     return name.startsWith(PARTIAL + "-");
   }

@@ -42,6 +42,8 @@ public final class ScratchDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
   private static final String LOCK = "lodestone-in-use.lock";
 
+  private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+
   /** Random id of this process. */
   private static final String PROCESS =
       HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
@@ -127,8 +129,42 @@ public final class ScratchDirectory implements AutoCloseable {
     try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, "*-*-*")) {
       for (Path directory : found) {
         boolean ours = directory.getFileName().toString().contains("-" + PROCESS + "-");
-        if (!ours && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+        if (!ours
+            && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+            && isSafeToDelete(directory)) {
           deleteIfAbandoned(directory);
+        }
+      }
+    }
+  }
+
+  /** Another user could swap a folder of their own for a link while root deletes its content. */
+  private static boolean isSafeToDelete(Path directory) {
+    try {
+      return !isRootOn(directory) || ownerOf(directory) == 0;
+    } catch (IOException e) {
+      return false; // Its process has just deleted it.
+    }
+  }
+
+  private static boolean isRootOn(Path path) {
+    return IS_ROOT && path.getFileSystem().supportedFileAttributeViews().contains("unix");
+  }
+
+  private static int ownerOf(Path path) throws IOException {
+    return (int) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+  }
+
+  /** Closes each folder that root has lent to another user, before it looks into that folder. */
+  private static void takeBack(Path directory) throws IOException {
+    if (ownerOf(directory) != 0) {
+      Files.setAttribute(directory, "unix:uid", 0);
+    }
+    Files.setAttribute(directory, "unix:mode", 0700);
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      for (Path entry : entries) {
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+          takeBack(entry);
         }
       }
     }
@@ -166,6 +202,9 @@ public final class ScratchDirectory implements AutoCloseable {
    * the directory.
    */
   private static void deleteTree(Path directory) throws IOException {
+    if (isRootOn(directory) && ownerOf(directory) == 0) {
+      takeBack(directory);
+    }
     Path lock = directory.resolve(LOCK);
     try (Stream<Path> tree = Files.walk(directory)) {
       List<Path> deepestFirst = tree.sorted(Comparator.reverseOrder()).toList();

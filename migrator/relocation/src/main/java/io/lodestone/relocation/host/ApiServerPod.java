@@ -11,7 +11,7 @@ import io.lodestone.restore.machine.EtcdSettings;
 import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.StaticPod;
-import io.lodestone.restore.machine.SystemFiles;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
@@ -91,7 +91,7 @@ public final class ApiServerPod {
       Issuer issuer = Issuer.on(machine, List.of(ca));
       String present = TextFile.read(certificate);
       if (issuer.canIssueLike(present)) {
-        SystemFiles.write(certificate, issuer.extend(present), SystemFiles.PUBLIC);
+        RootFiles.write(certificate, issuer.extend(present), RootFiles.PUBLIC);
       }
     }
   }
@@ -146,8 +146,8 @@ public final class ApiServerPod {
       Issuer.Identity client = issuer.issue(new Issuer.Request(model, Optional.empty(), List.of()));
       flags.put(CERTIFICATE, ownFile(flags, ".crt"));
       flags.put(KEY, ownFile(flags, ".key"));
-      SystemFiles.write(file(flags, CERTIFICATE), client.certificate(), SystemFiles.PUBLIC);
-      SystemFiles.write(file(flags, KEY), client.key(), SystemFiles.PRIVATE);
+      RootFiles.write(file(flags, CERTIFICATE), client.certificate(), RootFiles.PUBLIC);
+      RootFiles.write(file(flags, KEY), client.key(), RootFiles.PRIVATE);
     }
     flags.put(SERVERS, String.join(",", endpoints));
     restartWith(flags, needed);
@@ -164,7 +164,7 @@ public final class ApiServerPod {
     restartWith(flags, Answering.ANY);
     for (String file : List.of(ownFile(flags, ".crt"), ownFile(flags, ".key"))) {
       if (!flags.containsValue(file)) {
-        SystemFiles.delete(machine.resolve(file));
+        RootFiles.deleteDurably(machine.resolve(file));
       }
     }
   }
@@ -218,7 +218,7 @@ public final class ApiServerPod {
               argument(old.getKey(), old.getValue()),
               argument(old.getKey(), flags.getOrDefault(old.getKey(), old.getValue())));
     }
-    SystemFiles.write(
+    RootFiles.write(
         manifest, text, PosixFilePermissions.toString(Files.getPosixFilePermissions(manifest)));
   }
 

@@ -15,8 +15,8 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.SystemdService;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -59,7 +59,7 @@ public final class ThisMachine implements Host {
   /** The last call of a migration that was killed may still be running here. */
   private void change(Change change) throws IOException, InterruptedException {
     try (FileChannel file =
-        PrivateFiles.open(
+        RootFiles.open(
             machine.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       file.lock();
       change.run();

@@ -9,7 +9,7 @@ import io.lodestone.relocation.host.ThisMachine;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.SystemFiles;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.testkit.CertificateAuthority;
@@ -144,7 +144,7 @@ final class RealHostTest extends HostContract {
   }
 
   private Host machine(String name) throws IOException {
-    SystemFiles.write(folder.resolve(name + "/usr/bin/systemctl"), SYSTEMCTL, "rwx------");
+    RootFiles.write(folder.resolve(name + "/usr/bin/systemctl"), SYSTEMCTL, "rwx------");
     Files.createDirectories(folder.resolve(name + "/run/systemd/system"));
     return new ThisMachine(new Machine(folder.resolve(name), name + "1", Optional.empty()));
   }
@@ -193,6 +193,6 @@ final class RealHostTest extends HostContract {
   }
 
   private void write(String path, String text) throws IOException {
-    SystemFiles.write(folder.resolve(path), text, SystemFiles.PUBLIC);
+    RootFiles.write(folder.resolve(path), text, RootFiles.PUBLIC);
   }
 }

@@ -3,7 +3,7 @@ package io.lodestone.relocation.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.SystemFiles;
+import io.lodestone.restore.root.RootFiles;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class KubeadmFilesTest {
   void changesOnlyTheFlagInTheManifest(String lineEnd, @TempDir Path root) throws Exception {
     Path file = root.resolve("etc/kubernetes/manifests/kube-apiserver.yaml");
     String text = MANIFEST.replace("\n", lineEnd);
-    SystemFiles.write(file, text, SystemFiles.PRIVATE);
+    RootFiles.write(file, text, RootFiles.PRIVATE);
     ApiServerPod pod = new ApiServerPod(new Machine(root, "cp1", Optional.empty()));
     Map<String, String> before = pod.etcdFlags();
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.restore.machine.Issuer;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.PemContents;
-import io.lodestone.restore.machine.SystemFiles;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.tls.PemFiles;
 import java.nio.file.Files;
@@ -29,10 +29,10 @@ final class OldMemberTest {
   @BeforeEach
   void installWithConfigurationFile() throws Exception {
     ca = CertificateAuthority.named("prod", root);
-    SystemFiles.write(
+    RootFiles.write(
         root.resolve("etc/systemd/system/etcd.service"),
         "[Service]\nExecStart=/usr/bin/etcd --config-file /etcd.yaml\n",
-        SystemFiles.PUBLIC);
+        RootFiles.PUBLIC);
     Files.writeString(root.resolve("token.pem"), "secret");
     Files.writeString(
         root.resolve("etcd.yaml"),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.SystemFiles;
+import io.lodestone.restore.root.RootFiles;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -46,7 +46,7 @@ final class TcpConnectionTest {
 
   @Test
   void readsRandomAddressesOfOtherPrograms(@TempDir Path root) throws Exception {
-    SystemFiles.write(root.resolve("proc/8/comm"), "my app\n", SystemFiles.PUBLIC);
+    RootFiles.write(root.resolve("proc/8/comm"), "my app\n", RootFiles.PUBLIC);
     Files.createSymbolicLink(
         Files.createDirectory(root.resolve("proc/8/fd")).resolve("3"), Path.of("socket:[77]"));
     Path table = Files.createDirectory(root.resolve("proc/net")).resolve("tcp6");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.SystemFiles;
+import io.lodestone.restore.root.RootFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -39,7 +39,7 @@ final class ThisMachineTest {
   void leavesNoDraftOfKeyAfterFailedWrite() throws Exception {
     Path taken = Files.createDirectory(root.resolve("server.key"));
 
-    assertThatIOException().isThrownBy(() -> SystemFiles.write(taken, "key", SystemFiles.PRIVATE));
+    assertThatIOException().isThrownBy(() -> RootFiles.write(taken, "key", RootFiles.PRIVATE));
 
     assertThat(root.toFile().list()).containsExactly("server.key");
   }

@@ -1,0 +1,26 @@
+package io.lodestone.restore.machine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.slf4j.LoggerFactory;
+
+/** Labels the files that were put on a machine. Stateless. */
+final class SelinuxLabels {
+  private SelinuxLabels() {}
+
+  /**
+   * Gives a new file or directory the SELinux label of its path, if the machine has such labels.
+   */
+  static void relabel(Machine machine, Path path) throws IOException, InterruptedException {
+    if (machine.hasProgram("restorecon")) {
+      Machine.Outcome outcome = machine.run("restorecon", "-R", "--", path.toString());
+      if (outcome.exitCode() != 0) {
+        LoggerFactory.getLogger(SelinuxLabels.class)
+            .atWarn()
+            .addKeyValue("path", path)
+            .addKeyValue("reason", outcome.output().strip())
+            .log("restorecon has failed");
+      }
+    }
+  }
+}
