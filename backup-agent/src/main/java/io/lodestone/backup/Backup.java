@@ -439,7 +439,8 @@ public final class Backup {
     if (files.isEmpty()) {
       return run(cluster, repository);
     }
-    FileKeeper keeper = new FileKeeper(Path.of("/"), files, ThisHost.name(), clock);
+    FileKeeper keeper =
+        new FileKeeper(Path.of("/"), files, cluster.options().endpoints(), ThisHost.name(), clock);
     InstallationRecorder recorder =
         new InstallationRecorder(Machine.local(), cluster.options(), clock);
     Runnable record = files.known() ? recorder::update : () -> {};

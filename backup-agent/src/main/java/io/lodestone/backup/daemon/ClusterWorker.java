@@ -189,7 +189,8 @@ final class ClusterWorker {
 
   private void run() {
     // An agent that waits for its turn keeps its files too, since each machine has its own.
-    FileKeeper keeper = new FileKeeper(Path.of("/"), plan.files(), holder.host(), clock);
+    FileKeeper keeper =
+        new FileKeeper(Path.of("/"), plan.files(), plan.source().endpoints(), holder.host(), clock);
     InstallationRecorder recorder = new InstallationRecorder(Machine.local(), plan.source(), clock);
     Optional<ScheduledExecutorService> keeping =
         plan.files().isEmpty() && !recorder.isNeededFor(plan.files())

@@ -6,6 +6,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
+import io.lodestone.client.Endpoint;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.OptionalWrites;
@@ -49,14 +50,18 @@ public final class FileKeeper {
 
   private final Path root;
   private final FileSelection selection;
+  private final List<String> endpoints;
   private final String host;
   private final Clock clock;
   private volatile Instant lastRecorded = Instant.EPOCH;
 
   /**
    * @param root where the machine's {@code /} is seen
+   * @param cluster the endpoints that tell the backed-up cluster from others on the machine
    */
-  public FileKeeper(Path root, FileSelection selection, String host, Clock clock) {
+  public FileKeeper(
+      Path root, FileSelection selection, List<Endpoint> cluster, String host, Clock clock) {
+    this.endpoints = cluster.stream().map(Endpoint::toString).toList();
     this.root = root;
     this.selection = selection;
     this.host = host;
@@ -68,7 +73,7 @@ public final class FileKeeper {
     sets.requireKeyset();
 
     boolean wasRecovering = isRecovering();
-    MachineFiles present = MachineFiles.read(root, selection);
+    MachineFiles present = MachineFiles.read(root, selection, endpoints);
     if (wasRecovering || isRecovering()) {
       LOG.atWarn().addKeyValue("host", host).log("keeping no files until the recovery has ended");
       return;
@@ -78,7 +83,13 @@ public final class FileKeeper {
     Optional<FileSet> newest = newest(sets);
     List<KeptFile> before = newest.map(FileSet::files).orElse(List.of());
     Machine machine = new Machine(root, host, Optional.empty());
-    Set<String> lost = lostFiles(machine, FileSetNotes.without(before), files.values());
+    Set<String> lost =
+        lostFiles(
+            machine,
+            FileSetNotes.without(before).stream()
+                .filter(file -> !present.isOfOtherCluster(file))
+                .toList(),
+            files.values());
     FileSetNotes earlier = FileSetNotes.in(before);
     for (KeptFile file : FileSetNotes.without(before)) {
       if (lost.stream().anyMatch(path -> Path.of(path).startsWith(file.path()))
@@ -129,7 +140,7 @@ public final class FileKeeper {
   public boolean isUpToDate(FileSets sets) throws IOException {
     Optional<FileSet> newest = newest(sets);
     return newest.isPresent()
-        && MachineFiles.read(root, selection).files().values().stream()
+        && MachineFiles.read(root, selection, endpoints).files().values().stream()
             .filter(file -> file.contentBase64().isPresent())
             .allMatch(newest.get().files()::contains);
   }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Reads the selected files of a machine once. Follows symbolic links, and records them. Confined to
@@ -31,6 +32,7 @@ final class MachineFiles {
   private final NavigableMap<String, KeptFile> files = new TreeMap<>();
   private final NavigableMap<String, FileSetNotes.Link> links = new TreeMap<>();
   private long bytes;
+  private Optional<KnownFiles> known = Optional.empty();
 
   private MachineFiles(Path root) {
     this.root = root;
@@ -46,13 +48,24 @@ final class MachineFiles {
     return new TreeMap<>(links);
   }
 
-  static MachineFiles read(Path root, FileSelection selection) throws IOException {
+  /** Whether a file of an earlier set certainly belongs only to another cluster. */
+  boolean isOfOtherCluster(KeptFile earlier) {
+    return known
+        .filter(found -> found.hasMember() && found.isOfOtherCluster(Path.of(earlier.path())))
+        .isPresent();
+  }
+
+  /** Reads the files of the cluster with these client URLs. */
+  static MachineFiles read(Path root, FileSelection selection, List<String> endpoints)
+      throws IOException {
     MachineFiles machine = new MachineFiles(root);
-    for (Path path :
-        selection.known()
-            ? KnownFiles.on(new Machine(root, ThisHost.name(), Optional.empty()))
-            : List.<Path>of()) {
-      machine.addTree(path, 0);
+    if (selection.known()) {
+      KnownFiles known =
+          KnownFiles.on(new Machine(root, ThisHost.name(), Optional.empty()), endpoints);
+      machine.known = Optional.of(known);
+      for (Path path : known.paths()) {
+        machine.addTree(path, 0, known::isOfOtherCluster);
+      }
     }
     // A unit names its environment file, and that names the certificates.
     for (int round = 0; round < 2; round++) {
@@ -62,12 +75,12 @@ final class MachineFiles {
               .map(reference -> Path.of(reference.path()))
               .toList()) {
         if (Files.isRegularFile(below(root, named))) {
-          machine.addTree(named, 0);
+          machine.addTree(named, 0, any -> false);
         }
       }
     }
     for (Path path : selection.paths()) {
-      machine.addTree(path, 0);
+      machine.addTree(path, 0, any -> false);
     }
     return machine;
   }
@@ -76,7 +89,7 @@ final class MachineFiles {
     return root.resolve(absolute.toString().substring(1));
   }
 
-  private void addTree(Path path, int level) throws IOException {
+  private void addTree(Path path, int level, Predicate<Path> skipped) throws IOException {
     Path place = below(root, path);
     if (Files.isRegularFile(place) && !files.containsKey(path.toString())) {
       add(path, Optional.of(content(place)));
@@ -86,7 +99,10 @@ final class MachineFiles {
     } else if (Files.isDirectory(place) && level < MOST_LEVELS) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(place)) {
         for (Path entry : entries) {
-          addTree(path.resolve(entry.getFileName().toString()), level + 1);
+          Path child = path.resolve(entry.getFileName().toString());
+          if (!skipped.test(child)) {
+            addTree(child, level + 1, skipped);
+          }
         }
       }
     }
@@ -96,7 +112,7 @@ final class MachineFiles {
       if (!target.startsWith("/lib")
           && !target.startsWith("/usr/lib")
           && !files.containsKey(target.toString())) {
-        addTree(target, level + 1);
+        addTree(target, level + 1, skipped);
       }
     }
   }

@@ -39,7 +39,9 @@ enum BackupWait {
     @Override
     void await(ClusterSettings cluster, Repository repository, String host, Duration timeout)
         throws IOException, InterruptedException {
-      FileKeeper keeper = new FileKeeper(Path.of("/"), cluster.files(), host, Clock.systemUTC());
+      FileKeeper keeper =
+          new FileKeeper(
+              Path.of("/"), cluster.files(), cluster.source().endpoints(), host, Clock.systemUTC());
       poll(
           () -> cluster.files().isEmpty() || keeper.isUpToDate(repository.fileSets()),
           "the agent on " + host + " has not backed up that machine's files",

@@ -168,7 +168,12 @@ public record MachineSetup(
           new AgentConfigFile(settings, agentVariables()).read().clusters()) {
         if (one.name().equals(cluster) && one.files().known()) {
           try (ObjectStore store = one.repository().open()) {
-            new FileKeeper(machine.root(), one.files(), machine.hostName(), Clock.systemUTC())
+            new FileKeeper(
+                    machine.root(),
+                    one.files(),
+                    one.source().endpoints(),
+                    machine.hostName(),
+                    Clock.systemUTC())
                 .keep(new FileSets(store, one.repository().cipher()));
           }
         }

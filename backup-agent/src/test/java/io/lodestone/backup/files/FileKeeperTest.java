@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.client.Endpoint;
 import io.lodestone.repository.files.EnabledUnitsNote;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSetNotes;
@@ -19,6 +20,7 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.FileReferences;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
@@ -49,6 +51,8 @@ final class FileKeeperTest {
 
   private Instant now = Instant.parse("2026-03-02T06:00:00Z");
 
+  private List<Endpoint> endpoints = List.of();
+
   private Path path(String absolute) {
     return folder.resolve("root" + absolute);
   }
@@ -64,7 +68,7 @@ final class FileKeeperTest {
 
   private void keep(FileSelection selection) throws IOException {
     now = now.plusSeconds(60);
-    new FileKeeper(path(""), selection, "cp1", Clock.fixed(now, ZoneOffset.UTC))
+    new FileKeeper(path(""), selection, endpoints, "cp1", Clock.fixed(now, ZoneOffset.UTC))
         .keep(sets("backup", KEYSET));
   }
 
@@ -85,7 +89,8 @@ final class FileKeeperTest {
   void recordsOnlySuccessfulChecksAndNotEachOne() throws IOException {
     FileSets sets = sets("backup", KEYSET);
     FileKeeper keeper =
-        new FileKeeper(path(""), FileSelection.KNOWN, "cp1", Clock.fixed(now, ZoneOffset.UTC));
+        new FileKeeper(
+            path(""), FileSelection.KNOWN, endpoints, "cp1", Clock.fixed(now, ZoneOffset.UTC));
     keeper.tryToKeep(sets);
     assertThat(sets.lastCheck("cp1")).isEmpty();
 
@@ -148,7 +153,8 @@ final class FileKeeperTest {
   @Test
   void filesAreNeverStoredOrTakenInTheClear() throws IOException {
     write(CA, "secret");
-    FileKeeper keeper = new FileKeeper(path(""), FileSelection.KNOWN, "cp1", Clock.systemUTC());
+    FileKeeper keeper =
+        new FileKeeper(path(""), FileSelection.KNOWN, endpoints, "cp1", Clock.systemUTC());
     assertThatThrownBy(() -> keeper.keep(sets("backup", ContentCipher.NONE)))
         .hasMessageContaining("only in an encrypted backup");
     keep(FileSelection.KNOWN);
@@ -264,7 +270,8 @@ final class FileKeeperTest {
     for (Map.Entry<String, String> file : files.entrySet()) {
       write(file.getKey(), file.getValue());
     }
-    FileKeeper keeper = new FileKeeper(path(""), FileSelection.KNOWN, "cp1", Clock.systemUTC());
+    FileKeeper keeper =
+        new FileKeeper(path(""), FileSelection.KNOWN, endpoints, "cp1", Clock.systemUTC());
 
     keep(FileSelection.KNOWN);
 
@@ -345,6 +352,83 @@ final class FileKeeperTest {
 
     assertThat(keptAfterDeleting(UNIT + ".d"))
         .containsOnly(UNIT, UNIT + ".d/member.conf", "/opt/member.env");
+  }
+
+  private void installTwoClusters() throws IOException {
+    write("/etc/etcd/ca.pem", "shared");
+    for (String name : List.of("etcd", "etcd-events")) {
+      write(
+          "/etc/systemd/system/" + name + ".service",
+          "[Service]\nEnvironmentFile=/opt/" + name + "/vars.env\nExecStart=/usr/bin/etcd\n");
+      write("/etc/systemd/system/" + name + ".service.d/limits.conf", "[Service]\nNice=1\n");
+      write(
+          "/opt/" + name + "/vars.env",
+          "ETCD_ADVERTISE_CLIENT_URLS=https://cp1:%s\nETCD_KEY_FILE=/etc/etcd/%s.key\nETCD_TRUSTED_CA_FILE=/etc/etcd/ca.pem\n"
+              .formatted(name.equals("etcd") ? 2379 : 2383, name));
+      write("/etc/etcd/" + name + ".key", "key");
+    }
+  }
+
+  @Test
+  void keepsOnlyFilesOfOwnClusterAlsoAfterSetWithBoth() throws IOException {
+    installTwoClusters();
+    keep(FileSelection.KNOWN);
+    assertThat(keptAt(now)).containsKey("/opt/etcd-events/vars.env");
+
+    endpoints = List.of(Endpoint.parse("https://cp1:2379"));
+    keep(FileSelection.KNOWN);
+
+    assertThat(keptAt(now))
+        .containsOnlyKeys(
+            UNIT,
+            UNIT + ".d/limits.conf",
+            "/opt/etcd/vars.env",
+            "/etc/etcd/etcd.key",
+            "/etc/etcd/ca.pem");
+  }
+
+  @Test
+  void forgetsFilesOfEarlierSetsOnceThoseAreDeleted() throws IOException {
+    installTwoClusters();
+    keep(FileSelection.KNOWN);
+    Instant earlier = now;
+    endpoints = List.of(Endpoint.parse("https://cp1:2379"));
+
+    DurableFiles.deleteTree(folder.resolve("backup/files/cp1"));
+    keep(FileSelection.KNOWN);
+
+    assertThat(keptAt(earlier).keySet()).contains(UNIT).noneMatch(file -> file.contains("events"));
+  }
+
+  @Test
+  void keepsLostFilesOfOwnClusterBesideAnother() throws Exception {
+    installTwoClusters();
+    write("/etc/systemd/system/multi-user.target.wants/etcd.service", "");
+    endpoints = List.of(Endpoint.parse("https://cp1:2379"));
+    Machine machine = new Machine(path(""), "cp1", Optional.empty());
+    InstallationRecord.save(
+        machine, new InstallationFinder(machine).describe(Optional.of("etcd")), "1f");
+
+    assertThat(keptAfterDeleting(UNIT))
+        .contains(UNIT, "/opt/etcd/vars.env", "/etc/etcd/etcd.key", "/etc/etcd/ca.pem")
+        .noneMatch(file -> file.contains("events"));
+  }
+
+  @Test
+  void keepsControlPlaneOnlyWithClusterThatItUses() throws IOException {
+    installTwoClusters();
+    write(CA, "key");
+    write("/etc/kubernetes/admin.conf", "admin");
+    write(
+        "/etc/kubernetes/manifests/kube-apiserver.yaml",
+        "spec: {containers: [{name: kube-apiserver, command: [kube-apiserver, '--etcd-servers=https://cp1:2379']}]}");
+    endpoints = List.of(Endpoint.parse("https://cp1:2379"));
+    keep(FileSelection.KNOWN);
+    assertThat(keptAt(now)).containsKeys(CA, "/etc/kubernetes/admin.conf");
+
+    endpoints = List.of(Endpoint.parse("https://cp1:2383"));
+    keep(FileSelection.KNOWN);
+    assertThat(keptAt(now).keySet()).noneMatch(file -> file.startsWith("/etc/kubernetes"));
   }
 
   @Test

@@ -6,29 +6,92 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
-/** Lists what each platform needs besides etcd's data, to run again on a bare machine. */
+/**
+ * Lists what a cluster's machine needs besides etcd's data, to run again when it is bare. Leaves
+ * out what belongs only to another cluster on the machine. Immutable.
+ */
 public final class KnownFiles {
-  private KnownFiles() {}
+  private final List<Path> paths = new ArrayList<>(List.of(Path.of(InstallationRecord.FOLDER)));
+  private final Set<Path> ofMembers = new HashSet<>();
+  private final List<Path> ofOthers = new ArrayList<>();
+  private final boolean hasMember;
 
-  /** The known files and directories that the machine has, by their absolute paths. */
-  public static List<Path> on(Machine machine) throws IOException {
-    List<Path> found = new ArrayList<>(List.of(Path.of(InstallationRecord.FOLDER)));
-    for (Platform platform : Platforms.all()) {
-      for (String pattern : platform.knownFiles(machine)) {
-        found.addAll(matches(machine, pattern));
+  private KnownFiles(Machine machine, Collection<String> endpoints)
+      throws IOException, InterruptedException {
+    OwnMembers members = OwnMembers.on(machine, endpoints);
+    hasMember = !members.own().isEmpty();
+    Set<Installation.Kind> foreign = platformsOfOthers(machine, members);
+    for (Installation.Kind kind : Installation.Kind.values()) {
+      for (String pattern : Platforms.of(kind).knownFiles(machine)) {
+        (foreign.contains(kind) ? ofOthers : paths).addAll(matches(machine, pattern));
       }
     }
+    for (MemberDescription member : members.own()) {
+      member.files().forEach(file -> ofMembers.add(Path.of(file)));
+    }
+    for (MemberDescription other : members.others()) {
+      other.files().forEach(file -> ofOthers.add(Path.of(file)));
+      ofOthers.add(Path.of(InstallationRecord.pathOf(other.name())));
+      ofOthers.add(Path.of(RepairUnit.FOLDER, other.name() + ".d"));
+      ofOthers.add(Path.of(RepairUnit.FOLDER, ContainerWatcher.dropIn(other.name())));
+    }
+    paths.addAll(ofMembers);
+    paths.removeIf(path -> isOfOtherCluster(path) || machine.find(path.toString()).isEmpty());
+  }
+
+  /** Finds the files of the cluster with these client URLs. */
+  public static KnownFiles on(Machine machine, Collection<String> endpoints) throws IOException {
     try {
-      for (MemberDescription member : new InstallationFinder(machine).all()) {
-        member.files().forEach(file -> found.add(Path.of(file)));
-      }
+      return new KnownFiles(machine, endpoints);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while looking for the machine's members", e);
     }
-    return found.stream().filter(path -> machine.find(path.toString()).isPresent()).toList();
+  }
+
+  /** The existing files and directories. A directory may have files of another cluster. */
+  public List<Path> paths() {
+    return List.copyOf(paths);
+  }
+
+  /** Whether only another cluster needs this file or directory. */
+  public boolean isOfOtherCluster(Path path) {
+    return !ofMembers.contains(path) && ofOthers.stream().anyMatch(path::startsWith);
+  }
+
+  /** If not, the member's files may be lost, and it is unknown which it shared with others. */
+  public boolean hasMember() {
+    return hasMember;
+  }
+
+  /** Returns the platforms that run only members of other clusters, or their control plane. */
+  private static Set<Installation.Kind> platformsOfOthers(Machine machine, OwnMembers members)
+      throws IOException, InterruptedException {
+    Set<Installation.Kind> kinds = EnumSet.noneOf(Installation.Kind.class);
+    if (members.own().isEmpty() || members.others().isEmpty()) {
+      return kinds;
+    }
+    members.others().forEach(other -> kinds.add(other.installation().kind()));
+    List<String> used =
+        new EtcdSettings(
+                ApiServer.among(machine, ControlPlanePlatform.services(machine))
+                    .map(ApiServer::flags)
+                    .orElse(Map.of()))
+            .list("etcd-servers");
+    if (members.own().stream().anyMatch(member -> member.hasAnyUrl(used))) {
+      kinds.remove(Installation.Kind.KUBEADM);
+    } else if (members.others().stream().anyMatch(member -> member.hasAnyUrl(used))) {
+      kinds.addAll(List.of(Installation.Kind.KUBEADM, Installation.Kind.EXTERNAL));
+    }
+    members.own().forEach(member -> kinds.remove(member.installation().kind()));
+    return kinds;
   }
 
   private static List<Path> matches(Machine machine, String pattern) throws IOException {

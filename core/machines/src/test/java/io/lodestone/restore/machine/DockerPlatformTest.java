@@ -186,6 +186,42 @@ final class DockerPlatformTest extends PlatformContract {
   }
 
   @Test
+  void keepsNoFilesOfAnotherComposeProject() throws Exception {
+    ObjectNode other =
+        (ObjectNode)
+            JsonMappers.plain()
+                .readTree(
+                    inspected
+                        .toString()
+                        .replace("/srv/app", "/srv/shop")
+                        .replace(NAME, "shop-etcd-1"));
+    ((ObjectNode) other.at("/Config/Labels")).put("com.docker.compose.project", "shop");
+    other.put("Path", "etcd");
+    other
+        .putArray("Args")
+        .add("--data-dir=/bitnami/etcd/data")
+        .add("--listen-client-urls=http://0.0.0.0:2379");
+    ((ObjectNode) other.at("/State")).put("Pid", 0).put("Running", false);
+    host.write("/run/other", other + "\n");
+    String engine = host.machine.text("/usr/bin/docker").orElseThrow();
+    host.program(
+        "/usr/bin/docker",
+        engine.replace(
+            "container) cat container",
+            "container) case $* in *shop*) cat other; exit ;; *fdd171*) cat other ;; esac; cat container"));
+    host.write("/srv/shop/compose.yaml", "services: {}\n");
+    host.write("/srv/shop/.env", "PASSWORD=secret\n");
+    assertThat(new InstallationFinder(host.machine).all()).hasSize(2);
+
+    // The second is a load balancer, so only the record tells the member.
+    for (String endpoint : List.of("http://app-etcd-1.docker.alt:2379", "http://192.0.2.9:2379")) {
+      assertThat(KnownFiles.on(host.machine, List.of(endpoint)).paths())
+          .contains(Path.of("/srv/app/compose.yaml"), Path.of("/srv/app/etcd.env"))
+          .noneMatch(path -> path.startsWith("/srv/shop"));
+    }
+  }
+
+  @Test
   void prefersUnitToContainerWithoutBackup() throws Exception {
     host.unit("/etc/systemd/system/etcd.service", "ExecStart=/usr/bin/etcd");
     assertThat(find().member().name()).isEqualTo(NAME);

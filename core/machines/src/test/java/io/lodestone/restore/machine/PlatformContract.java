@@ -85,7 +85,7 @@ abstract class PlatformContract {
   @Test
   void describesSameMemberFromKeptFilesAlone() throws Exception {
     FolderMachine bare = new FolderMachine(folder.resolve("bare"));
-    for (Path kept : KnownFiles.on(machine)) {
+    for (Path kept : KnownFiles.on(machine, installation.clientUrls()).paths()) {
       try (Stream<Path> tree = Files.walk(machine.resolve(kept.toString()))) {
         for (Path file : tree.filter(Files::isRegularFile).toList()) {
           bare.write("/" + machine.root().relativize(file), Files.readString(file));

@@ -55,11 +55,7 @@ final class PlatformsTest {
     @Override
     Fixture install(FolderMachine host) throws IOException {
       installKubespray(host);
-      return new Fixture(
-          host.machine,
-          "/var/lib/etcd",
-          List.of("/etc/etcd.env", "/etc/etcd-events.env"),
-          Set.of());
+      return new Fixture(host.machine, "/var/lib/etcd", List.of("/etc/etcd.env"), Set.of());
     }
   }
 
