@@ -198,7 +198,16 @@ final class NamedClusterCommandsTest {
     assertThat(keyset).hasContent(key);
     assertThat(Files.getPosixFilePermissions(keyset))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-    assertThat(init().err()).contains("already contains settings");
+    String written = Files.readString(settings());
+    assertThat(init().succeeded().err()).contains("only does what is left", "off this machine now");
+    assertThat(init("--keep", "daily for 3 d").err())
+        .contains("already contains settings", "retention");
+    assertThat(init("--no-encryption").err()).contains("already contains settings", "encryption");
+    assertThat(init("--ping", "http://127.0.0.1:1/s3cret").err())
+        .contains("already contains settings", "ping")
+        .doesNotContain("s3cret");
+    assertThat(Files.readString(settings())).isEqualTo(written);
+    assertThat(keyset).hasContent(key);
     assertThat(init("--config", folder.resolve("other/agent.yaml").toString()).err())
         .contains("a new key could not read");
     assertThat(run("backup agent --check -o json").succeeded().json().get("schedules")).hasSize(6);

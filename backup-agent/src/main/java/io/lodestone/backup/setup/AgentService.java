@@ -7,10 +7,12 @@ import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.SystemdService;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -24,12 +26,18 @@ public record AgentService(AgentUnit unit) {
    */
   public void awaitWriting(BackupSetup.Result setup, Duration timeout)
       throws IOException, InterruptedException {
+    awaitWritingAfter(Instant.MIN, setup, timeout);
+  }
+
+  private void awaitWritingAfter(Instant time, BackupSetup.Result setup, Duration timeout)
+      throws IOException, InterruptedException {
     RepositorySettings stored = setup.settings().repository();
     try (ObjectStore store = stored.open()) {
       Repository repository = Repository.open(store, stored.cipher());
       Stopwatch waited = Stopwatch.createStarted();
       while (repository
           .tail(setup.lineage())
+          .filter(tail -> tail.at().isAfter(time))
           .flatMap(LogTail::writer)
           .filter(
               writer ->
@@ -45,7 +53,7 @@ public record AgentService(AgentUnit unit) {
                   + AgentUnit.UNIT
                   + "' says why; add missing variables to "
                   + unit.environmentFile()
-                  + ", then restart the unit. The settings and the first backup are in place");
+                  + ", then restart the unit, and repeat this command. The settings and the first backup are in place");
         }
         TimeUnit.MILLISECONDS.sleep(500);
       }
@@ -53,19 +61,20 @@ public record AgentService(AgentUnit unit) {
   }
 
   /**
-   * Installs the unit with the variables that it needs from {@code environment}, and waits until it
-   * writes.
+   * Installs the unit, and waits until it writes. May be repeated.
+   *
+   * @param hasNewVariables whether a unit that runs already must be restarted to get them
    */
-  public void start(
-      BackupSetup.Result setup, Map<String, String> environment, Consumer<String> steps)
+  void start(BackupSetup.Result setup, boolean hasNewVariables, Consumer<String> steps)
       throws IOException, InterruptedException {
-    List<String> saved =
-        ServiceEnvironment.save(unit.environmentFile(), environment, setup.keyset());
-    if (!saved.isEmpty()) {
-      steps.accept("saved " + String.join(", ", saved) + " in " + unit.environmentFile());
+    boolean existed = Files.exists(unit.machine().resolve(AgentUnit.PATH));
+    // An agent that was killed still counts as the writer, so only a new entry shows that it works.
+    Instant since = existed ? Instant.now() : Instant.MIN;
+    if (existed && hasNewVariables) {
+      new SystemdService(AgentUnit.UNIT, Optional.empty(), true).stop(unit.machine());
     }
     unit.install();
-    awaitWriting(setup, START_TIMEOUT);
+    awaitWritingAfter(since, setup, START_TIMEOUT);
     steps.accept("started " + AgentUnit.UNIT + ", which now writes the backup");
   }
 }

@@ -36,6 +36,7 @@ import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
+import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -133,6 +134,14 @@ public final class BackupSetup {
 
   ClientOptions cluster() {
     return cluster;
+  }
+
+  String repository() {
+    return repository;
+  }
+
+  Optional<String> keyset() {
+    return keyset;
   }
 
   /** Sets the cluster's name in the settings, logs and messages. */
@@ -308,7 +317,49 @@ public final class BackupSetup {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidConfigException(
           file + " already contains settings",
-          "add another cluster to that file, or use a different file");
+          "to finish an earlier setup, repeat its whole command; otherwise add another cluster to that file, or use a different file");
+    }
+  }
+
+  /** Fails with a hint unless an earlier setup has done all that this one describes. */
+  void requireDoneBy(Result earlier, Map<String, String> environment) throws IOException {
+    ClusterSettings settings = earlier.settings();
+    NotifySettings receivers = settings.notifications();
+    Map<String, Optional<ReloadingSecret>> saved =
+        Map.of(
+            "webhook", receivers.webhook(), "slack", receivers.slack(), "ping", receivers.ping());
+    requireSame("encryption", encrypts == earlier.keyset().isPresent());
+    if (keyset.isPresent() && !keyset.equals(earlier.keyset())) { // It may have been copied.
+      String text = ServiceEnvironment.keysetText(keyset.get(), environment).strip();
+      String used = ServiceEnvironment.keysetText(earlier.keyset().orElseThrow(), environment);
+      requireSame("keyset", !text.isEmpty() && text.equals(used.strip()));
+    }
+    requireSame(
+        "retention", settings.keep().map(RetentionPolicy::text).equals(Optional.of(keep.text())));
+    requireSame("etcd program", etcdBinary.isEmpty() || etcdBinary.equals(settings.etcdBinary()));
+    urls.forEach(
+        (receiver, url) ->
+            requireSame(
+                receiver,
+                saved
+                    .getOrDefault(receiver, Optional.empty())
+                    .map(ReloadingSecret::value)
+                    .equals(Optional.of(url))));
+    command.ifPresent(
+        program ->
+            requireSame(
+                "notification command",
+                receivers.command().equals(List.of(program.toAbsolutePath().toString()))));
+    try (EtcdConnection connection = EtcdConnection.open(cluster)) {
+      requireSame("cluster", connection.clusterId() == earlier.lineage().clusterId());
+    }
+  }
+
+  private void requireSame(String setting, boolean isSame) {
+    if (!isSame) {
+      throw new InvalidConfigException(
+          file + " already contains settings, whose " + setting + " differs from this command's",
+          "to finish an earlier setup, repeat its options; otherwise edit that file, or use a different one");
     }
   }
 

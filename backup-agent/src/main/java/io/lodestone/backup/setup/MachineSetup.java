@@ -10,6 +10,7 @@ import io.lodestone.backup.files.InstallationRecorder;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
@@ -17,8 +18,10 @@ import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartHook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,19 +81,76 @@ public record MachineSetup(
    */
   public BackupSetup.Result create(BackupSetup backup, boolean service, OtherHosts others)
       throws IOException, InterruptedException {
-    Optional<StartHook> hook =
-        autoRepair ? Optional.of(hookFor(backup.cluster())) : Optional.empty();
+    Optional<StartHook> hook = check(backup.cluster(), service);
+    Map<String, String> variables = Map.of();
+    if (service || autoRepair) {
+      AgentLogin login = new AgentLogin(settings, environment, steps);
+      login.findForNewSettings(backup.repository()).ifPresent(backup::withCredentials);
+      login.findForKeyset(backup.keyset());
+      variables = login.variables();
+    }
     if (service) {
-      agent().requireInstallable();
       backup.forService();
     }
     BackupSetup.Result result = backup.named(cluster).reportingTo(steps).run();
+    setUpMachines(result, hook, service, variables, others);
+    return result;
+  }
+
+  /**
+   * Does what {@link #create} has left undone after it wrote the settings. May be repeated.
+   *
+   * @param wanted must agree with the settings; empty to take them as they are
+   */
+  public BackupSetup.Result finish(Optional<BackupSetup> wanted, boolean service, OtherHosts others)
+      throws IOException, InterruptedException {
+    Map<String, String> variables = Map.of();
+    if (service || autoRepair) {
+      AgentLogin login = new AgentLogin(settings, environment, steps);
+      NamedCluster named = NamedCluster.read(settings, Optional.of(cluster), agentVariables());
+      if (named.credentials().isEmpty()) {
+        login.findForSettingsWithoutKeys(named.repositoryAddress());
+      }
+      login.findForKeyset(named.keyset());
+      variables = login.variables();
+    }
+    BackupSetup.Result result = EarlierSetup.read(settings, cluster, agentVariables());
+    if (wanted.isPresent()) {
+      wanted.get().requireDoneBy(result, environment);
+    }
+    setUpMachines(result, check(result.settings().source(), service), service, variables, others);
+    return result;
+  }
+
+  /** Whether the existing settings were written for a service on this machine. */
+  public boolean isMadeForService() {
+    return Files.exists(settings.resolveSibling(AgentFiles.ENVIRONMENT));
+  }
+
+  /** Fails with a hint if a unit could not be installed. Returns the repair's, if one is wanted. */
+  private Optional<StartHook> check(ClientOptions source, boolean service)
+      throws IOException, InterruptedException {
+    Optional<StartHook> hook = autoRepair ? Optional.of(hookFor(source)) : Optional.empty();
+    if (service) {
+      agent().requireInstallable();
+    }
+    return hook;
+  }
+
+  private void setUpMachines(
+      BackupSetup.Result result,
+      Optional<StartHook> hook,
+      boolean service,
+      Map<String, String> login,
+      OtherHosts others)
+      throws IOException, InterruptedException {
     try {
+      boolean hasNewVariables = (service || autoRepair) && saveVariables(login, result.keyset());
       if (hook.isPresent()) {
         record(result.settings().source());
       }
       if (service) {
-        new AgentService(agent()).start(result, environment, steps);
+        new AgentService(agent()).start(result, hasNewVariables, steps);
       }
       if (hook.isPresent()) {
         install(hook.get());
@@ -100,7 +160,18 @@ public record MachineSetup(
       remindOfKeyset(result);
       throw e;
     }
-    return result;
+  }
+
+  /** Returns whether the file has changed. */
+  private boolean saveVariables(Map<String, String> login, Optional<String> keyset)
+      throws IOException {
+    Path file = agent().environmentFile();
+    List<String> saved = new ArrayList<>(ServiceEnvironment.add(file, login));
+    saved.addAll(ServiceEnvironment.save(file, environment, keyset));
+    if (!saved.isEmpty()) {
+      steps.accept("saved " + String.join(", ", saved) + " in " + file);
+    }
+    return !saved.isEmpty();
   }
 
   /** Adds automatic repair, or other machines, to existing settings. May be repeated. */

@@ -78,18 +78,21 @@ public final class ServiceEnvironment {
    */
   public static List<String> save(
       Path file, Map<String, String> environment, Optional<String> keyset) throws IOException {
-    String before = Files.exists(file) ? Files.readString(file) : "";
     Predicate<String> needed =
         SETTINGS
             .asMatchPredicate()
             .or(keyset.isPresent() ? neededFor(keyset.get(), environment) : name -> false);
+    return add(file, Maps.filterKeys(environment, needed::test));
+  }
+
+  /** Adds those of the variables that {@code file} lacks, and returns their names. */
+  static List<String> add(Path file, Map<String, String> variables) throws IOException {
+    String before = Files.exists(file) ? Files.readString(file) : "";
     Map<String, String> added =
         new TreeMap<>(
             Maps.filterKeys(
-                environment,
-                name ->
-                    needed.test(name)
-                        && before.lines().noneMatch(line -> line.strip().startsWith(name + "="))));
+                variables,
+                name -> before.lines().noneMatch(line -> line.strip().startsWith(name + "="))));
     added.values().removeIf(String::isBlank);
     if (!added.isEmpty()) {
       StringBuilder text =
@@ -118,8 +121,7 @@ public final class ServiceEnvironment {
   /**
    * A wrapped keyset has the address of its key service. Empty for the keysets of other providers.
    */
-  private static String keysetText(String keyset, Map<String, String> environment)
-      throws IOException {
+  static String keysetText(String keyset, Map<String, String> environment) throws IOException {
     if (keyset.startsWith("env:")) {
       return environment.getOrDefault(keyset.substring("env:".length()), "");
     }

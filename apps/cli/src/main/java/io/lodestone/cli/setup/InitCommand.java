@@ -217,20 +217,40 @@ public final class InitCommand implements Callable<Integer> {
     if ((!hosts.isEmpty() || (autoRepair && !service))
         && hasSettingsForRepository(file, location)) {
       say("using " + file + " as it is; options that describe the backup are ignored");
-      machines(file, location).extend(() -> commandsOnHosts(file));
+      MachineSetup machines = machines(file, location);
+      if (repository.isPresent() && service && machines.isMadeForService()) {
+        // This repeats the first command, which may have ended before it started the agent here.
+        machines.remindOfKeyset(
+            machines.finish(Optional.empty(), true, () -> commandsOnHosts(file)));
+      } else {
+        machines.extend(() -> commandsOnHosts(file));
+      }
       Report report = new Report().fact("settings", file);
       output.print(report.fact("hosts", hosts));
       sayReadiness(file, location);
       return ExitCodes.DONE;
     }
-    BackupSetup.requireNoSettings(file);
+    boolean isRepeated =
+        repository.isPresent()
+            && Files.isRegularFile(file)
+            && NamedCluster.names(file).contains(name)
+            && hasSettingsForRepository(file, location);
+    if (isRepeated) {
+      say(file + " exists already, so this only does what is left");
+    } else {
+      BackupSetup.requireNoSettings(file);
+    }
     if (!yes && ProgressDisplay.isShown()) {
       ask();
     }
     MachineSetup machines = machines(file, location);
     BackupSetup.Result result;
     try {
-      result = machines.create(describe(machines, location), service, () -> commandsOnHosts(file));
+      BackupSetup setup = describe(machines, location);
+      result =
+          isRepeated
+              ? machines.finish(Optional.of(setup), service, () -> commandsOnHosts(file))
+              : machines.create(setup, service, () -> commandsOnHosts(file));
     } finally {
       endBar();
     }
@@ -424,7 +444,7 @@ public final class InitCommand implements Callable<Integer> {
       say("other commands find these settings with " + SettingsLocation.VARIABLE + "=" + file);
     }
     RepositorySettings stored = result.settings().repository();
-    if (ObjectStores.isRemote(stored.address()) && stored.credentials().isEmpty()) {
+    if (!service && ObjectStores.isRemote(stored.address()) && stored.credentials().isEmpty()) {
       say(
           "the agent needs its own credentials: a role, or variables in "
               + file.resolveSibling("agent.env"));

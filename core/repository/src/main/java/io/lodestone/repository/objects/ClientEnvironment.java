@@ -27,6 +27,9 @@ public final class ClientEnvironment {
           Map.entry("AWS_SHARED_CREDENTIALS_FILE", "aws.sharedCredentialsFile"),
           Map.entry("AWS_ROLE_ARN", "aws.roleArn"),
           Map.entry("AWS_WEB_IDENTITY_TOKEN_FILE", "aws.webIdentityTokenFile"),
+          Map.entry("AWS_ROLE_SESSION_NAME", "aws.roleSessionName"),
+          Map.entry("AWS_EC2_METADATA_SERVICE_ENDPOINT", "aws.ec2MetadataServiceEndpoint"),
+          Map.entry("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE", "aws.ec2MetadataServiceEndpointMode"),
           Map.entry("AWS_EC2_METADATA_DISABLED", "aws.disableEc2Metadata"));
   private static final Map<String, String> ADDED = new ConcurrentHashMap<>();
 

@@ -36,6 +36,12 @@ public interface StorageBackend {
     return keyNames().find(variables);
   }
 
+  /**
+   * Finds the login that a service can keep, of those that a client with these variables would use.
+   * Contacts nothing. Fails with a hint if that login will expire.
+   */
+  ServiceLogin serviceLogin(Map<String, String> variables);
+
   /** Returns keys by their {@link #keyNames}. */
   default Map<String, String> asVariables(ObjectStoreCredentials keys) {
     return Map.of(

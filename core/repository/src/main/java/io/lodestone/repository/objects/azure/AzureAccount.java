@@ -60,6 +60,11 @@ record AzureAccount(String name, String endpoint, ReloadingSecret secret) {
     return SIGNATURE.matcher(secret).find();
   }
 
+  /** The key or signature that a client would take from these variables. */
+  static Optional<String> secretIn(Map<String, String> environment) {
+    return fromVariables(environment).secret().map(ReloadingSecret::value);
+  }
+
   boolean isInPublicCloud() {
     return endpoint.equals(endpoint(name, Map.of()));
   }

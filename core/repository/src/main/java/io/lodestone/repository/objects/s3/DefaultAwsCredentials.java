@@ -5,10 +5,12 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.tls.ReloadedFiles;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
@@ -58,20 +60,20 @@ final class DefaultAwsCredentials implements AwsCredentialsProvider, SdkAutoClos
   /** What to do if no credentials are found. */
   String hint() {
     String name = ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
-    boolean singleSignOn =
-        profiles
-            .get()
-            .lastUsable()
-            .profile(name)
-            .filter(profile -> profile.property(ProfileProperty.SSO_ACCOUNT_ID).isPresent())
-            .isPresent();
-    return singleSignOn
-        ? "the profile "
-            + name
-            + " needs an IAM Identity Center session: run 'aws sso login --profile "
-            + name
-            + "'"
-        : S3Failures.SET_KEYS + ", or use a profile or role";
+    Map<String, String> profile =
+        profiles.get().lastUsable().profile(name).map(Profile::properties).orElse(Map.of());
+    if (profile.containsKey(ProfileProperty.SSO_ACCOUNT_ID)) {
+      return "the profile %1$s needs an IAM Identity Center session: run 'aws sso login --profile %1$s'"
+          .formatted(name);
+    }
+    if (profile.containsKey(ProfileProperty.LOGIN_SESSION)) {
+      return "the profile %1$s needs a session: run 'aws login --profile %1$s'".formatted(name);
+    }
+    return S3Failures.SET_KEYS
+        + ", give this machine a role, or add keys to the profile "
+        + name
+        + " in "
+        + ProfileFileLocation.credentialsFilePath();
   }
 
   @Override

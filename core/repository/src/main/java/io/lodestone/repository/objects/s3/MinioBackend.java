@@ -2,8 +2,10 @@ package io.lodestone.repository.objects.s3;
 
 import io.lodestone.repository.objects.KeyNames;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ServiceLogin;
 import io.lodestone.repository.objects.StorageBackend;
 import io.lodestone.repository.objects.StoreAddress;
+import io.lodestone.settings.InvalidConfigException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.NullMarked;
 public final class MinioBackend implements StorageBackend {
   private static final KeyNames OWN_KEYS =
       new KeyNames("MINIO_ACCESS_KEY", List.of("MINIO_SECRET_KEY"));
+  private static final KeyNames OLD_KEYS =
+      new KeyNames("AWS_ACCESS_KEY", List.of("AWS_SECRET_KEY"));
 
   @Override
   public String scheme() {
@@ -45,6 +49,27 @@ public final class MinioBackend implements StorageBackend {
   @Override
   public Optional<ObjectStoreCredentials> lastingKeys(Map<String, String> variables) {
     return OWN_KEYS.find(variables).or(() -> new S3Backend().lastingKeys(variables));
+  }
+
+  @Override
+  public ServiceLogin serviceLogin(Map<String, String> variables) {
+    Optional<ObjectStoreCredentials> keys =
+        lastingKeys(variables)
+            .or(() -> OLD_KEYS.find(variables).filter(any -> !isSession(variables)));
+    String hint =
+        "set "
+            + S3Backend.KEYS
+            + " to lasting keys, without AWS_SESSION_TOKEN; for a profile or a role, use an s3:// address";
+    if (keys.isEmpty()) {
+      throw isSession(variables)
+          ? ServiceLogin.expires("the session in AWS_SESSION_TOKEN", hint)
+          : new InvalidConfigException("no credentials were found for the agent", hint);
+    }
+    return ServiceLogin.ofVariables(keys.get());
+  }
+
+  private static boolean isSession(Map<String, String> variables) {
+    return S3Backend.first(variables, "AWS_SESSION_TOKEN").isPresent();
   }
 
   @Override

@@ -2,8 +2,10 @@ package io.lodestone.repository.objects.s3;
 
 import io.lodestone.repository.objects.KeyNames;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ServiceLogin;
 import io.lodestone.repository.objects.StorageBackend;
 import io.lodestone.repository.objects.StoreAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 public final class S3Backend implements StorageBackend {
   static final KeyNames KEYS = new KeyNames("AWS_ACCESS_KEY_ID", List.of("AWS_SECRET_ACCESS_KEY"));
   static final String LOGIN_VARIABLES =
-      "(AWS|MINIO)_(ACCESS_KEY|SECRET|SESSION_TOKEN|PROFILE|ROLE_ARN|WEB_IDENTITY).*";
+      "(AWS|MINIO)_(ACCESS_KEY|SECRET|SESSION_TOKEN|PROFILE|ROLE_|WEB_IDENTITY).*";
 
   @Override
   public String scheme() {
@@ -45,6 +47,12 @@ public final class S3Backend implements StorageBackend {
   @Override
   public Optional<ObjectStoreCredentials> lastingKeys(Map<String, String> variables) {
     return KEYS.find(variables).filter(any -> first(variables, "AWS_SESSION_TOKEN").isEmpty());
+  }
+
+  /** Java takes its user's home from the system's list of users, as the service's Java will. */
+  @Override
+  public ServiceLogin serviceLogin(Map<String, String> variables) {
+    return new AwsServiceLogin(variables, Path.of(System.getProperty("user.home"))).find();
   }
 
   @Override
