@@ -18,6 +18,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.InstanceofCheck;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -75,6 +76,15 @@ final class ArchitectureTest {
   private static final String[] FRONT_ENDS = {
     "io.lodestone.cli..", "io.lodestone.console..", "io.lodestone.operator..", "io.lodestone.ctl.."
   };
+
+  /** The code that works on a member's machine, among other users' files. */
+  private static final DescribedPredicate<JavaClass> RUNS_AS_ROOT =
+      JavaClass.Predicates.resideInAnyPackage(
+          "io.lodestone.restore",
+          "io.lodestone.restore.machine..",
+          "io.lodestone.restore.recover..",
+          "io.lodestone.restore.repair..",
+          "io.lodestone.relocation..");
 
   private static final DescribedPredicate<JavaClass> PARTS_OF_JOBS =
       assignableTo(RevisionSink.class)
@@ -308,6 +318,48 @@ final class ArchitectureTest {
     return type.getInstanceofChecks().stream()
         .map(InstanceofCheck::getRawType)
         .anyMatch(assignableTo(Service.class).or(assignableTo(Platform.class)));
+  }
+
+  /** {@code DataLocks} opens files only to read. */
+  @Test
+  void rootChangesFilesOnlyThroughItsOwnPackage() {
+    noClasses()
+        .that(RUNS_AS_ROOT)
+        .and()
+        .doNotHaveSimpleName("DataLocks")
+        .should()
+        .accessTargetWhere(describe("a file is changed by its path", ArchitectureTest::changesFile))
+        .check(program);
+  }
+
+  private static boolean changesFile(JavaAccess<?> access) {
+    return (access.getTargetOwner().getSimpleName() + "." + access.getName())
+        .matches(
+            "Files\\.(write|create|move|copy|delete|set|newOutputStream|newBufferedWriter).*"
+                + "|(Durable|Private|Bulk)Files\\.(?!parent|requireAbsent|isThisUser).*"
+                + "|InPlaceDirectory\\.(begin|publish|giveToOwner|delete)"
+                + "|(ScratchDirectory\\.create|(Asynchronous)?FileChannel\\.open)"
+                + "|(FileOutputStream|FileWriter|RandomAccessFile)\\.<init>"
+                + "|File\\.(create|delete|mkdir|renameTo|set).*"
+                + "|\\w*File(Attribute|OwnerAttribute)View\\.set.*"
+                + "|MoreFiles\\.(delete|touch|create|as\\w+Sink).*");
+  }
+
+  /** {@code InstalledRepair} tries Lodestone itself, exactly as root's own unit starts it. */
+  @Test
+  void rootStartsProgramsOnlyThroughItsOwnPackage() {
+    noClasses()
+        .that(RUNS_AS_ROOT.or(JavaClass.Predicates.resideInAPackage("io.lodestone.restore.drill")))
+        .and()
+        .doNotHaveSimpleName("InstalledRepair")
+        .should()
+        .accessTargetWhere(describe("a program is started", ArchitectureTest::startsProgram))
+        .check(program);
+  }
+
+  private static boolean startsProgram(JavaAccess<?> access) {
+    return (access.getTargetOwner().getSimpleName() + "." + access.getName())
+        .matches("ProcessBuilder\\.<init>|Runtime\\.exec");
   }
 
   @Test

@@ -5,10 +5,12 @@ import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.FirstRaftIndex;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +96,9 @@ public final class DataDirectories extends RestoreTarget {
 
   @Override
   void requireFree() throws IOException {
+    for (Path path : paths()) {
+      RootFiles.requireNoForeignLink(path);
+    }
     MemberDirectorySink.requireFree(dataDirectories(), walDirectories());
   }
 
@@ -105,7 +110,27 @@ public final class DataDirectories extends RestoreTarget {
 
   @Override
   RevisionSink open(StoreImportOptions rules) throws IOException {
-    return new MemberDirectorySink(cluster, dataDirectories(), walDirectories(), rules)
-        .startingAt(firstIndex);
+    if (!SharedTargetSink.isNeededFor(paths())) {
+      return open(dataDirectories(), walDirectories(), rules);
+    }
+    requireFree();
+    return SharedTargetSink.open(
+        directories -> {
+          Map<String, Path> data = new LinkedHashMap<>();
+          Map<String, Path> logs = new LinkedHashMap<>();
+          for (Map.Entry<String, Path> member : dataDirectories().entrySet()) {
+            Optional<Path> wal = Optional.ofNullable(walDirectories().get(member.getKey()));
+            SharedDirectory directory = SharedDirectory.ofEtcd(member.getValue(), wal);
+            directories.add(directory);
+            data.put(member.getKey(), directory.begin());
+            wal.ifPresent(any -> logs.put(member.getKey(), directory.builtWal()));
+          }
+          return open(data, logs, rules);
+        });
+  }
+
+  private RevisionSink open(
+      Map<String, Path> data, Map<String, Path> logs, StoreImportOptions rules) throws IOException {
+    return new MemberDirectorySink(cluster, data, logs, rules).startingAt(firstIndex);
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
@@ -13,6 +14,8 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.V2Note;
 import io.lodestone.restore.leases.LaterLog;
+import io.lodestone.restore.root.RootFiles;
+import io.lodestone.restore.root.Workspace;
 import io.lodestone.restore.users.RootPasswordSink;
 import io.lodestone.revisions.BrokenStreamException;
 import io.lodestone.revisions.LeasePolicy;
@@ -21,6 +24,7 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.revisions.files.DiskReserve;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.leases.LeaseRepairStream;
 import io.lodestone.settings.InvalidConfigException;
@@ -105,7 +109,8 @@ public final class FullRestore {
     DiskReserve.Release reserve = DiskReserve.release();
     try (reserve;
         TargetParentFolders folders = new TargetParentFolders(privateParents);
-        OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders)));
+        Closer held = Closer.create();
+        OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders, held)));
         LeaseRepairStream state = source.withLeases(restore.leaseRules())) {
       if (bump.isAuto() && source.point().isEmpty()) {
         throw laterRevisionsUnknown();
@@ -202,16 +207,20 @@ public final class FullRestore {
     }
   }
 
-  private Optional<Path> downloads(TargetParentFolders folders) throws IOException {
+  private Optional<Path> downloads(TargetParentFolders folders, Closer held) throws IOException {
     if (!resumable || !restore.source().keepsDownloads()) {
       return Optional.empty();
     }
     Path first = target.paths().get(0).toAbsolutePath();
     folders.createFor(first);
-    return Optional.of(
+    Path folder =
         Files.isDirectory(first)
             ? first.resolve(InPlaceDirectory.DOWNLOADS)
-            : first.resolveSibling("." + first.getFileName() + ".download"));
+            : first.resolveSibling("." + first.getFileName() + ".download");
+    return Optional.of(
+        RootFiles.isShared(DurableFiles.parent(folder))
+            ? held.register(Workspace.lasting(folder)).path().resolve("objects")
+            : folder);
   }
 
   /** The keys do not depend on the members, so a failure to read them is only a warning. */

@@ -8,9 +8,9 @@ import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.keys.SelectedKeys;
+import io.lodestone.restore.root.Workspace;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.files.DiskReserve;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -106,7 +106,7 @@ public final class PartialRestore {
       throws IOException, InterruptedException {
     DiskReserve.Release reserve = DiskReserve.release();
     try (reserve;
-        ScratchDirectory work = ScratchDirectory.create(spoolDirectory, "keys")) {
+        Workspace work = Workspace.temporary(spoolDirectory, "keys")) {
       return Interrupts.checked(
           () -> cluster.connect(connection -> compare(connection, work.path(), step)));
     }

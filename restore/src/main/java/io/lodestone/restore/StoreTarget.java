@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.files.InPlaceDirectory;
@@ -26,6 +27,7 @@ final class StoreTarget extends RestoreTarget {
 
   @Override
   void requireFree() throws IOException {
+    RootFiles.requireNoForeignLink(directory);
     InPlaceDirectory.requireFree(directory);
   }
 
@@ -36,7 +38,16 @@ final class StoreTarget extends RestoreTarget {
 
   @Override
   RevisionSink open(StoreImportOptions rules) throws IOException {
-    return format.open(directory, rules);
+    if (!SharedTargetSink.isNeededFor(paths())) {
+      return format.open(directory, rules);
+    }
+    requireFree();
+    return SharedTargetSink.open(
+        directories -> {
+          SharedDirectory shared = SharedDirectory.ofStore(directory);
+          directories.add(shared);
+          return format.open(shared.begin(), rules);
+        });
   }
 
   @Override

@@ -1,14 +1,12 @@
 package io.lodestone.restore;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -50,11 +48,13 @@ final class TargetParentFolders implements AutoCloseable {
       folder = folder.getParent();
     }
     for (Path next : missing) {
-      PrivateFiles.createDirectory(next);
-      created.push(next);
-      if (!closedToOthers) {
-        letOthersThrough(next);
+      if (closedToOthers) {
+        RootFiles.createDirectories(next);
+      } else {
+        // It holds only the target, which is private and may get another owner.
+        RootFiles.createOpenDirectories(next);
       }
+      created.push(next);
     }
     requireWritable(parent, target);
     boolean isNew = prepared.add(target.toAbsolutePath());
@@ -74,17 +74,6 @@ final class TargetParentFolders implements AutoCloseable {
           "have root create it as an empty directory for this user: install -d -m 700 -o USER "
               + target,
           new AccessDeniedException(target.toString()));
-    }
-  }
-
-  /**
-   * Makes a new folder readable for all users. It holds only the target, which is private and may
-   * get another owner.
-   */
-  private static void letOthersThrough(Path folder) throws IOException {
-    PosixFileAttributeView view = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
-    if (view != null) {
-      view.setPermissions(PosixFilePermissions.fromString("rwxr-xr-x"));
     }
   }
 
@@ -113,7 +102,7 @@ final class TargetParentFolders implements AutoCloseable {
   public void close() throws IOException {
     while (!created.isEmpty()) {
       try {
-        Files.deleteIfExists(created.pop());
+        RootFiles.deleteIfExists(created.pop());
       } catch (DirectoryNotEmptyException e) {
         // Somebody else uses this folder by now, and so all the folders above it.
         created.clear();

@@ -8,6 +8,8 @@ import io.lodestone.repository.format.ThisHost;
 import io.lodestone.restore.machine.FileReferences;
 import io.lodestone.restore.machine.KnownFiles;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.root.FileContent;
+import io.lodestone.restore.root.ForeignLinkException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -19,14 +21,15 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads the selected files of a machine once. Follows symbolic links, and records them. Confined to
- * one thread.
+ * Reads the selected files of a machine once. Follows symbolic links, and records them. Root
+ * records only its own links, and keeps behind another user's only what that user could read.
+ * Confined to one thread.
  */
 final class MachineFiles {
   private static final int MOST_LEVELS = 16;
-  private static final int PERMISSION_BITS = 07777;
 
   private final Path root;
   private final NavigableMap<String, KeptFile> files = new TreeMap<>();
@@ -92,10 +95,7 @@ final class MachineFiles {
   private void addTree(Path path, int level, Predicate<Path> skipped) throws IOException {
     Path place = below(root, path);
     if (Files.isRegularFile(place) && !files.containsKey(path.toString())) {
-      add(path, Optional.of(content(place)));
-      for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
-        add(parent, Optional.empty());
-      }
+      addWithParents(path);
     } else if (Files.isDirectory(place) && level < MOST_LEVELS) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(place)) {
         for (Path entry : entries) {
@@ -106,8 +106,9 @@ final class MachineFiles {
         }
       }
     }
-    if (Files.isSymbolicLink(place) && level < MOST_LEVELS) {
-      Path target = path.resolveSibling(Files.readSymbolicLink(place)).normalize();
+    Optional<Path> link = FileContent.linkTarget(place);
+    if (link.isPresent() && level < MOST_LEVELS) {
+      Path target = path.resolveSibling(link.get()).normalize();
       // A package's own files come back with the package.
       if (!target.startsWith("/lib")
           && !target.startsWith("/usr/lib")
@@ -117,32 +118,49 @@ final class MachineFiles {
     }
   }
 
-  private String content(Path file) throws IOException {
-    bytes += Files.size(file);
+  private void addWithParents(Path file) throws IOException {
+    try {
+      for (Path path = file; path != null; path = path.getParent()) {
+        add(path, path.equals(file));
+      }
+    } catch (ForeignLinkException e) {
+      LoggerFactory.getLogger(MachineFiles.class)
+          .atWarn()
+          .addKeyValue("path", file)
+          .addKeyValue("reason", e.getMessage())
+          .addKeyValue("hint", e.hint())
+          .log("not keeping a file behind another user's link");
+    }
+  }
+
+  private String content(Path file, FileContent opened) throws IOException {
+    byte[] content = opened.read(Math.toIntExact(FileSets.MAX_BYTES + 1L));
+    bytes += content.length;
     if (bytes > FileSets.MAX_BYTES) {
       throw new LodestoneException(
           "with " + file + ", the files to back up exceed " + (FileSets.MAX_BYTES >> 20) + " MiB",
           "keep only certificates, keys and settings");
     }
-    return Base64.getEncoder().encodeToString(Files.readAllBytes(file));
+    return Base64.getEncoder().encodeToString(content);
   }
 
-  private void add(Path path, Optional<String> content) throws IOException {
+  private void add(Path path, boolean isFile) throws IOException {
     Path place = below(root, path);
-    if (Files.isSymbolicLink(place)) {
-      links.put(
+    try (FileContent opened = FileContent.open(place)) {
+      PosixFileAttributes attributes = opened.attributes();
+      files.put(
           path.toString(),
-          new FileSetNotes.Link(path.toString(), Files.readSymbolicLink(place).toString()));
+          new KeptFile(
+              path.toString(),
+              attributes.owner().getName(),
+              attributes.group().getName(),
+              opened.mode(),
+              isFile ? Optional.of(content(place, opened)) : Optional.empty()));
     }
-    PosixFileAttributes attributes = Files.readAttributes(place, PosixFileAttributes.class);
-    int mode = (int) Files.getAttribute(place, "unix:mode") & PERMISSION_BITS;
-    files.put(
-        path.toString(),
-        new KeptFile(
-            path.toString(),
-            attributes.owner().getName(),
-            attributes.group().getName(),
-            mode,
-            content));
+    FileContent.linkTarget(place)
+        .ifPresent(
+            target ->
+                links.put(
+                    path.toString(), new FileSetNotes.Link(path.toString(), target.toString())));
   }
 }

@@ -26,6 +26,7 @@ import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -194,6 +196,28 @@ final class FileKeeperTest {
 
   private List<KeptFile> newest() throws IOException {
     return sets("backup", KEYSET).at("cp1", now).orElseThrow().files();
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void keepsNoLinkOfAnotherUserAndOnlyWhatThatUserCouldRead() throws Exception {
+    Files.setAttribute(folder, "unix:mode", 0755);
+    write("/etc/etcd/own.key", "own");
+    write("/etc/shadow", "secret");
+    write("/closed/file", "secret");
+    Files.setAttribute(path("/etc/etcd/own.key"), "unix:uid", 4321);
+    Files.setAttribute(path("/etc/shadow"), "unix:mode", 0600);
+    Files.setAttribute(path("/closed"), "unix:mode", 0700);
+    Map<String, String> links = Map.of("a", "own.key", "b", "../shadow", "c", "../../closed/file");
+    for (Map.Entry<String, String> link : links.entrySet()) {
+      Path made =
+          Files.createSymbolicLink(path("/etc/etcd/" + link.getKey()), Path.of(link.getValue()));
+      Files.setAttribute(made, "unix:uid", 4321, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    keep(new FileSelection(false, List.of(Path.of("/etc/etcd"))));
+
+    assertThat(keptAt(now)).isEqualTo(Map.of("/etc/etcd/own.key", "own", "/etc/etcd/a", "own"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Stopwatch;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Processes;
+import io.lodestone.restore.root.RootPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,8 @@ final class IsolatedApiServer implements AutoCloseable {
 
   /** Returns whether this machine has the programs for such a namespace, and allows one. */
   static boolean canIsolate() throws IOException, InterruptedException {
-    return Stream.of("unshare", "nsenter", "ip").allMatch(name -> StockEtcd.find(name).isPresent())
+    return Stream.of("unshare", "nsenter", "ip")
+            .allMatch(name -> StockEtcd.find(name).filter(RootPrograms::isTrusted).isPresent())
         && StockEtcd.isolated(inNewNamespace(List.of("true")).toArray(String[]::new))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start()

@@ -6,6 +6,7 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.restore.machine.ApiServer;
+import io.lodestone.restore.root.RootPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,6 +99,11 @@ record KubernetesCheck(
     if (program.isEmpty() || kubectl().isEmpty()) {
       return Optional.of(
           "found no " + (program.isEmpty() ? "kube-apiserver" : "kubectl") + " program");
+    }
+    for (Path needed : List.of(program.get(), kubectl().orElseThrow())) {
+      if (!RootPrograms.isTrusted(needed)) {
+        return Optional.of("another user can change " + needed + ", so root does not run it");
+      }
     }
     return IsolatedApiServer.canIsolate()
         ? Optional.empty()

@@ -6,6 +6,9 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Processes;
+import io.lodestone.restore.root.FileOwners;
+import io.lodestone.restore.root.RootFiles;
+import io.lodestone.restore.root.RootPrograms;
 import io.lodestone.revisions.files.DiskReserve;
 import io.lodestone.revisions.files.ScratchDirectory;
 import io.lodestone.settings.InvalidConfigException;
@@ -15,9 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -35,6 +39,9 @@ import org.jspecify.annotations.NullMarked;
 public final class StockEtcd implements AutoCloseable {
   /** etcd takes only sockets whose names look like host:port, in its working directory. */
   private static final String CLIENT_SOCKET = "client:0";
+
+  /** The working directory of etcd. Its name is short, since it is in the path of the socket. */
+  private static final String HOME = "s";
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(30);
   private static final int MAX_LOG_CHARS = 400;
@@ -77,7 +84,7 @@ public final class StockEtcd implements AutoCloseable {
   public static String versionOf(Path program) throws IOException, InterruptedException {
     String output = "";
     if (isProgram(program)) {
-      Process asked = isolated(program.toAbsolutePath().toString(), "--version").start();
+      Process asked = RootPrograms.isolatedAsOwner(program, List.of("--version")).start();
       try (InputStream in = asked.getInputStream()) {
         if (asked.waitFor(1, TimeUnit.MINUTES)) {
           output = new String(in.readNBytes(in.available()), StandardCharsets.UTF_8);
@@ -96,11 +103,8 @@ public final class StockEtcd implements AutoCloseable {
     return version.group(1);
   }
 
-  static ProcessBuilder isolated(String... command) {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    // etcd 3.4 does not start on ARM without that one variable.
-    builder.environment().keySet().retainAll(Set.of("PATH", "ETCD_UNSUPPORTED_ARCH"));
-    return builder;
+  static ProcessBuilder isolated(String... command) throws IOException {
+    return RootPrograms.isolated(new ArrayList<>(List.of(command)));
   }
 
   static StockEtcd start(Path program, String member, Path dataDirectory) throws IOException {
@@ -108,27 +112,37 @@ public final class StockEtcd implements AutoCloseable {
     // Not beside the data, since the path of a socket may have only about 100 bytes.
     ScratchDirectory folder = ScratchDirectory.create("etcd");
     try {
+      Path home = RootFiles.createDirectories(folder.path().resolve(HOME));
+      List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", UNTIL_INPUT_CLOSES, "sh"));
+      String data = dataDirectory.toAbsolutePath().toString();
+      Optional<String> user = RootPrograms.userOf(program);
+      if (user.isPresent()) {
+        FileOwners.Owner owner = FileOwners.lookUp(program, user.get(), Optional.empty());
+        FileOwners.giveTree(home, owner);
+        FileOwners.giveTree(dataDirectory, owner);
+        // That user cannot enter the folders above the data, so it gets them as a descriptor.
+        command.addAll(List.of("/bin/sh", "-c", "exec \"$@\" 4<\"$0\"", data));
+        data = "/proc/self/fd/4/.";
+      }
+      command.addAll(RootPrograms.asOwner(program));
+      command.addAll(
+          List.of(
+              "--name=" + member,
+              "--data-dir=" + data,
+              "--listen-client-urls=unix://" + CLIENT_SOCKET,
+              "--advertise-client-urls=unix://" + CLIENT_SOCKET,
+              "--listen-peer-urls=unix://peer:0",
+              "--enable-grpc-gateway=false",
+              "--quota-backend-bytes=-1",
+              "--logger=zap",
+              "--log-level=warn"));
       return new StockEtcd(
           folder,
-          isolated(
-                  "/bin/sh",
-                  "-c",
-                  UNTIL_INPUT_CLOSES,
-                  "sh",
-                  program.toAbsolutePath().toString(),
-                  "--name=" + member,
-                  "--data-dir=" + dataDirectory.toAbsolutePath(),
-                  "--listen-client-urls=unix://" + CLIENT_SOCKET,
-                  "--advertise-client-urls=unix://" + CLIENT_SOCKET,
-                  "--listen-peer-urls=unix://peer:0",
-                  "--enable-grpc-gateway=false",
-                  "--quota-backend-bytes=-1",
-                  "--logger=zap",
-                  "--log-level=warn")
-              .directory(folder.path().toFile())
+          RootPrograms.isolated(command)
+              .directory(home.toFile())
               .redirectOutput(folder.path().resolve("log").toFile())
               .start());
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       folder.close();
       throw e;
     }
@@ -137,7 +151,8 @@ public final class StockEtcd implements AutoCloseable {
   /** Waits until etcd has loaded its data, and returns a connection that the caller closes. */
   EtcdConnection connect(UnaryOperator<ClientOptions> login)
       throws IOException, InterruptedException {
-    ClientOptions options = ClientOptions.of("unix://" + folder.path().resolve(CLIENT_SOCKET));
+    ClientOptions options =
+        ClientOptions.of("unix://" + folder.path().resolve(HOME).resolve(CLIENT_SOCKET));
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!process.waitFor(100, TimeUnit.MILLISECONDS)) {
       EtcdConnection connection =

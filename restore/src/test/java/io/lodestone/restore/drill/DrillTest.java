@@ -20,16 +20,19 @@ import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.settings.InvalidConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -131,6 +134,29 @@ final class DrillTest {
         .singleElement()
         .asString()
         .contains("ended with exit code", "failed to open database");
+  }
+
+  @Tag("slow")
+  @Test
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void runsAnotherUsersEtcdOnlyAsThatUser() throws Exception {
+    // Another user cannot enter the folders in which tests keep their files.
+    Path home = Files.createTempDirectory(Path.of("/tmp"), "etcd");
+    try {
+      Files.copy(
+          EtcdRelease.of("3.5").etcd(), home.resolve("real"), StandardCopyOption.COPY_ATTRIBUTES);
+      Path etcd =
+          Files.writeString(
+              home.resolve("etcd"), "#!/bin/sh\nid -u >>$0.users\nexec " + home + "/real \"$@\"\n");
+      Files.setAttribute(etcd, "unix:mode", 0755);
+      Files.setAttribute(home, "unix:uid", 4321);
+
+      assertThat(drillWith(etcd).run(base(LOCK, LEASE)).violations()).isEmpty();
+
+      assertThat(Files.readAllLines(home.resolve("etcd.users"))).containsExactly("4321", "4321");
+    } finally {
+      DurableFiles.deleteTree(home);
+    }
   }
 
   private Drill drill() {

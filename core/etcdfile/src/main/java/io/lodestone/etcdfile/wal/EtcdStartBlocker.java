@@ -40,7 +40,7 @@ public record EtcdStartBlocker(Path walDirectory) {
     DurableFiles.syncDirectory(walDirectory);
   }
 
-  private Path file() {
+  public Path file() {
     return walDirectory.resolve(FILE);
   }
 }

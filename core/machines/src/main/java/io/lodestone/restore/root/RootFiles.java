@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,8 +93,12 @@ public final class RootFiles {
     if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
       createOpenDirectories(DurableFiles.parent(folder));
       try (Draft draft = Draft.of(folder)) {
-        Files.setPosixFilePermissions(
-            Files.createDirectories(draft.path()), PosixFilePermissions.fromString("rwxr-xr-x"));
+        PosixFileAttributeView view =
+            Files.getFileAttributeView(
+                PrivateFiles.createDirectories(draft.path()), PosixFileAttributeView.class);
+        if (view != null) {
+          view.setPermissions(PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
         draft.publish();
       }
     }

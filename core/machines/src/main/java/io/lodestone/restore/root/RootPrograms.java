@@ -35,9 +35,7 @@ public final class RootPrograms {
   public static ProcessBuilder trusted(List<String> command) throws IOException {
     String name = command.get(0);
     Optional<Path> program =
-        name.contains("/")
-            ? Optional.of(Path.of(name)).filter(Files::exists)
-            : candidates(name, System.getenv().getOrDefault("PATH", SYSTEM_PATH)).findFirst();
+        name.contains("/") ? Optional.of(Path.of(name)).filter(Files::exists) : onPath(name);
     if (program.isEmpty() || !Entry.needsCare(program.get())) {
       return new ProcessBuilder(command);
     }
@@ -47,8 +45,20 @@ public final class RootPrograms {
     return new ProcessBuilder(checked);
   }
 
+  /**
+   * Prefers a trusted program, since a PATH that came through sudo may begin with the user's
+   * folders.
+   */
+  private static Optional<Path> onPath(String name) {
+    List<Path> all = candidates(name, System.getenv().getOrDefault("PATH", SYSTEM_PATH)).toList();
+    return all.stream()
+        .filter(RootPrograms::isTrusted)
+        .findFirst()
+        .or(() -> all.stream().findFirst());
+  }
+
   /** Fails with a hint if this process is root, and the program is another user's. */
-  public static void requireTrusted(Path program) throws IOException {
+  private static void requireTrusted(Path program) throws IOException {
     Optional<Path> weakest = writers(program).keySet().stream().findFirst();
     if (weakest.isPresent()) {
       throw new LodestoneException(

@@ -70,17 +70,15 @@ public final class Workspace implements Closeable {
   }
 
   /**
-   * Opens or makes a folder that outlasts this process unless it is empty. Deletes it first if
-   * another user has had a hand in it.
+   * Opens or makes a folder in a {@linkplain RootFiles#isShared shared} one. It outlasts this
+   * process unless it is empty. It is deleted first if another user has touched it.
    */
   public static Workspace lasting(Path folder) throws IOException {
     return open(
         folder,
         workspace -> {
           Place parent = workspace.resources.register(Place.above(folder));
-          return parent.isShared()
-              ? workspace.claim(parent, folder.getFileName().toString())
-              : folder;
+          return workspace.claim(parent, folder.getFileName().toString());
         });
   }
 

@@ -6,16 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.root.FileOwners;
 import io.lodestone.restore.root.RootFiles;
+import io.lodestone.testkit.PlantedLinks;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the jobs rely on in every {@link Platform}. A subclass installs one member, named cp1. */
@@ -191,6 +198,63 @@ abstract class PlatformContract {
     assertThat(installer.state()).isEqualTo(before);
     assertThat(describeAgain().installation()).isEqualTo(unused.installation());
     assertThat(machine.list("/var/lib/etcd")).anyMatch(name -> name.startsWith("new1.removed-"));
+  }
+
+  @Test
+  @Tag("slow")
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void followsNoLinkThatAnotherUserPlantsAtAnyPathThatRootTouches() throws Exception {
+    PlantedLinks links =
+        new PlantedLinks(
+            machine.root(),
+            Files.createDirectory(folder.resolve("scratch")),
+            path -> path.toString().matches("run/(units|container).*"));
+    Platform platform = installation.platform();
+    Path data = machine.resolve(fixture.dataDirectory());
+    Path saved = machine.resolve("/var/lib/lodestone-recover/replaced");
+    FileRestore files = new FileRestore(machine, changedFiles(), any -> true);
+    AgentUnit agent =
+        new AgentUnit(
+            machine, Files.createFile(folder.resolve("lodestone")), folder.resolve("agent.yaml"));
+
+    List<PlantedLinks.Step> steps = new ArrayList<>();
+    steps.add(() -> InstallationRecord.save(machine, member, "2f"));
+    if (installation.supports(Operation.AUTO_REPAIR)) {
+      steps.add(() -> platform.startHook(agent, installation).install("default"));
+      steps.add(() -> platform.startHook(agent, installation).remove());
+    }
+    steps.add(() -> installation.stop(machine));
+    steps.add(() -> files.putBack(installation, saved));
+    steps.add(() -> files.backdate(List.of(Path.of("/etc/lost"))));
+    steps.add(() -> FileRestore.undo(machine, saved));
+    steps.add(() -> FileOwners.createDataDirectory(data.resolve("lost/data"), Optional.of("1")));
+    steps.add(() -> platform.completeData(data, "cp1"));
+    steps.add(() -> platform.start(machine, installation));
+    if (installation.supports(Operation.MIGRATE)) {
+      steps.add(() -> platform.retire(machine, installation));
+    }
+    Set<Path> tried = new HashSet<>();
+    for (PlantedLinks.Step step : steps) {
+      tried.addAll(links.check(step));
+    }
+    if (installation.supports(Operation.INSTALL)) {
+      provideProgramAndUser();
+      MemberInstaller installer = platform.installer(machine, describeAgain());
+      MemberInstaller.State before = installer.state();
+      Map<String, String> variables =
+          Map.of("ETCD_DATA_DIR", MemberInstaller.dataDirectory("new1"));
+      tried.addAll(links.check(() -> installer.install("new1", variables, Map.of("peer.key", ""))));
+      tried.addAll(links.check(() -> installer.uninstall("new1", before)));
+    }
+
+    assertThat(tried).contains(machine.root().relativize(data), Path.of("etc/lost/login.sh"));
+  }
+
+  /** Returns the member's files with other contents, and one that the machine has lost. */
+  private List<KeptFile> changedFiles() {
+    return Stream.concat(fixture.neededFiles().stream(), Stream.of("/etc/lost/login.sh"))
+        .map(path -> new KeptFile(path, "1", "1", 0755, Optional.of("Y2E=")))
+        .toList();
   }
 
   /** A folder has no users of its own, so the member gets the test's. */
