@@ -17,12 +17,16 @@ final class JoiningMembers implements AutoCloseable {
   private final List<String> endpoints = new ArrayList<>();
   private final Path script;
 
-  JoiningMembers(EtcdRelease release, int count, Path folder) throws IOException {
+  /**
+   * @param tlsFlags for the client ports; none for plain HTTP
+   */
+  JoiningMembers(EtcdRelease release, int count, Path folder, String... tlsFlags)
+      throws IOException {
     this.folder = Files.createDirectories(folder);
     StringBuilder cases = new StringBuilder();
     for (int i = 1; i <= count; i++) {
       specs.add(new MemberSpec("new" + i, List.of("http://127.0.0.1:" + FreePorts.take())));
-      endpoints.add("http://127.0.0.1:" + FreePorts.take());
+      endpoints.add((tlsFlags.length == 0 ? "http" : "https") + "://127.0.0.1:" + FreePorts.take());
       cases.append("new%s) url=%s ;;\n".formatted(i, endpoints.get(i - 1)));
     }
     this.script =
@@ -36,7 +40,7 @@ final class JoiningMembers implements AutoCloseable {
               --listen-peer-urls $ETCD_INITIAL_ADVERTISE_PEER_URLS >>$ETCD_NAME.log 2>&1 &
             echo $! >>pids
             """
-                .formatted(folder, cases, release.etcd()));
+                .formatted(folder, cases, release.etcd() + " " + String.join(" ", tlsFlags)));
   }
 
   List<MemberSpec> specs() {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,15 +28,41 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replaces the members of a cluster of stock etcd while a client writes. */
+/**
+ * Replaces the members of a cluster of stock etcd while a client writes. Except for the abort, the
+ * cluster has mutual TLS and a root password.
+ */
 @Tag("slow")
 @Tag("ci")
 final class MemberReplacementTest {
   @TempDir Path folder;
 
+  private Secured secured;
+
+  @BeforeEach
+  void issueCertificates() throws Exception {
+    secured = new Secured(folder.resolve("tls"));
+  }
+
+  private EtcdConnection connect(List<String> endpoints) {
+    return EtcdConnection.open(secured.asRoot(endpoints));
+  }
+
   private MigrationBuilder migration(EtcdCluster source, JoiningMembers joining) {
-    return Migration.builder(
-            String.join(",", source.endpoints()), String.join(",", joining.endpoints()))
+    return byMembers(
+        Migration.builder(secured.asRoot(source.endpoints()), secured.asRoot(joining.endpoints())),
+        joining);
+  }
+
+  private MigrationBuilder plainMigration(EtcdCluster source, JoiningMembers joining) {
+    return byMembers(
+        Migration.builder(
+            String.join(",", source.endpoints()), String.join(",", joining.endpoints())),
+        joining);
+  }
+
+  private MigrationBuilder byMembers(MigrationBuilder migration, JoiningMembers joining) {
+    return migration
         .directory(folder.resolve("migration"))
         .byMembers(joining.specs())
         .hooks(JoiningMembers.hooks(joining.startCommand()))
@@ -67,13 +94,16 @@ final class MemberReplacementTest {
     // Unlike of, find ignores LODESTONE_ETCD, which would make a pair skip a minor release.
     EtcdRelease oldRelease = EtcdRelease.find(from).orElseThrow();
     EtcdRelease newRelease = EtcdRelease.find(to).orElseThrow();
-    try (EtcdCluster source = EtcdCluster.of(oldRelease, folder.resolve("old")).members(3).start();
-        JoiningMembers joining = new JoiningMembers(newRelease, 3, folder.resolve("new"));
-        EtcdConnection old = Move.connect(source.endpoints());
+    try (EtcdCluster source =
+            secured.startWithPassword(
+                EtcdCluster.of(oldRelease, folder.resolve("old")).members(3));
+        JoiningMembers joining =
+            new JoiningMembers(newRelease, 3, folder.resolve("new"), secured.flags());
+        EtcdConnection old = connect(source.endpoints());
         EtcdConnection all =
-            Move.connect(
+            connect(
                 Stream.concat(source.endpoints().stream(), joining.endpoints().stream()).toList());
-        EtcdConnection fresh = Move.connect(joining.endpoints());
+        EtcdConnection fresh = connect(joining.endpoints());
         Acknowledged writer = Acknowledged.start(all)) {
       long clusterId = old.clusterId();
       Migration migration = migration(source, joining).cutoverWhenSteady().build();
@@ -98,9 +128,11 @@ final class MemberReplacementTest {
   @Test
   void keepsOldLeaderUntilMachinesReportNoClient() throws Exception {
     EtcdRelease release = EtcdRelease.of("3.5");
-    try (EtcdCluster source = EtcdCluster.of(release, folder.resolve("old")).start();
-        JoiningMembers joining = new JoiningMembers(release, 1, folder.resolve("new"));
-        EtcdConnection fresh = Move.connect(joining.endpoints())) {
+    try (EtcdCluster source =
+            secured.startWithPassword(EtcdCluster.of(release, folder.resolve("old")));
+        JoiningMembers joining =
+            new JoiningMembers(release, 1, folder.resolve("new"), secured.flags());
+        EtcdConnection fresh = connect(joining.endpoints())) {
       RecordingMachines machines = new RecordingMachines(joining, folder.resolve("start.log"));
       machines.clients.add("patroni on db1");
       MigrationBuilder builder =
@@ -154,7 +186,7 @@ final class MemberReplacementTest {
         JoiningMembers joining =
             new JoiningMembers(EtcdRelease.of("3.5"), 1, folder.resolve("new"));
         EtcdConnection old = Move.connect(source.endpoints())) {
-      MigrationBuilder builder = migration(source, joining).keepRollback();
+      MigrationBuilder builder = plainMigration(source, joining).keepRollback();
       Migration migration = (afterCutover ? builder.cutoverWhenSteady() : builder).build();
       RunningJob job = migration.start();
       try (job) {
@@ -163,9 +195,9 @@ final class MemberReplacementTest {
       }
 
       if (afterCutover) {
-        migration(source, joining).build().rollback();
+        plainMigration(source, joining).build().rollback();
       } else {
-        migration(source, joining).build().abort();
+        plainMigration(source, joining).build().abort();
       }
 
       assertThat(migration.report().state().outcome())

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -70,5 +71,19 @@ final class Secured {
             "--cert=" + client.certificate(),
             "--key=" + client.key());
     return cluster.etcdctl(Stream.concat(tls, Arrays.stream(arguments)).toArray(String[]::new));
+  }
+
+  /** Starts a cluster that also wants root's password. The client's certificate names no user. */
+  EtcdCluster startWithPassword(EtcdCluster.Plan plan) throws IOException, InterruptedException {
+    EtcdCluster cluster = start(plan);
+    etcdctl(cluster, "user", "add", "root:secret");
+    etcdctl(cluster, "user", "grant-role", "root", "root");
+    etcdctl(cluster, "auth", "enable");
+    return cluster;
+  }
+
+  /** Reaches the members of such a cluster. */
+  ClientOptions asRoot(List<String> endpoints) {
+    return reach(ClientOptions.of(endpoints.toArray(String[]::new))).withUser("root", "secret");
   }
 }

@@ -46,6 +46,7 @@ import io.lodestone.cli.migrate.MigrateV2Command;
 import io.lodestone.cli.migrate.MigrateVerifyCommand;
 import io.lodestone.cli.operator.OperatorCommand;
 import io.lodestone.cli.operator.OperatorWorkerCommand;
+import io.lodestone.cli.option.CommandAccess;
 import io.lodestone.cli.proxy.GatewayCommand;
 import io.lodestone.cli.proxy.ProxyCommand;
 import io.lodestone.cli.proxy.ProxyHoldCommand;
@@ -68,7 +69,6 @@ import io.lodestone.cli.restore.RestoreObjectsCommand;
 import io.lodestone.cli.restore.RestorePlanCommand;
 import io.lodestone.cli.restore.RestoreSalvageCommand;
 import io.lodestone.cli.setup.InitCommand;
-import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.cli.setup.StatusCommand;
 import io.lodestone.cli.store.StoreCommand;
 import java.util.List;
@@ -205,8 +205,8 @@ final class Commands {
   private CommandLine completeCommand(Object command, Class<?> type, List<String> following) {
     CommandLine line = new CommandLine(command);
     ShortHelp.addFullHelpOption(line.getCommandSpec());
-    if (!WITH_ETCD_FLAGS.contains(type)) {
-      SettingsDefaults.addOptions(line.getCommandSpec());
+    if (takesSettings(type)) {
+      CommandAccess.addTo(line.getCommandSpec());
     }
     line.getCommandSpec().usageMessage().sortOptions(false); // what belongs together stays so
     List<Class<?>> subcommands = BELOW.getOrDefault(type, List.of());
@@ -224,6 +224,11 @@ final class Commands {
               : entry(annotation));
     }
     return line;
+  }
+
+  /** Whether a command may take values from the agent's settings. */
+  static boolean takesSettings(Class<?> command) {
+    return !WITH_ETCD_FLAGS.contains(command);
   }
 
   /** Whether the arguments go on with this command. Then nothing will list the ones beside it. */

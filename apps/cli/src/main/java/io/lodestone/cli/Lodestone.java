@@ -1,24 +1,23 @@
 package io.lodestone.cli;
 
+import com.google.common.collect.Iterables;
 import io.lodestone.api.BuildInfo;
 import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.backup.BackupAgentCommand;
 import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.migrate.DefaultMigrationFile;
+import io.lodestone.cli.option.CommandAccess;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.HelpPage;
 import io.lodestone.cli.process.LogStyle;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.cli.process.StandardOutput;
-import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.client.ProcessEventLoop;
-import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.objects.AwsHttpClients;
-import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.settings.HttpProxy;
 import io.lodestone.settings.SmartPunctuation;
 import java.io.PrintWriter;
@@ -30,6 +29,7 @@ import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 
@@ -74,16 +74,15 @@ public final class Lodestone implements Program {
 
   private final Shutdown shutdown;
   private final SettingsLocation location;
-  private final SettingsDefaults defaults;
+  private Optional<AccessResolver> access = Optional.empty();
 
   Lodestone(Shutdown shutdown) {
     this(shutdown, SettingsLocation.here());
   }
 
-  private Lodestone(Shutdown shutdown, SettingsLocation location) {
+  Lodestone(Shutdown shutdown, SettingsLocation location) {
     this.shutdown = shutdown;
     this.location = location;
-    this.defaults = new SettingsDefaults(location);
   }
 
   /** The text of {@code --version}. Scripts take its second word for the version. */
@@ -166,18 +165,23 @@ public final class Lodestone implements Program {
   }
 
   @Override
-  public Optional<ObjectStoreCredentials> credentialsFor(String address) {
-    return defaults.credentialsFor(address);
+  public AccessResolver access() {
+    return access.orElseThrow();
   }
 
-  @Override
-  public Optional<NamedCluster> usedSettings() {
-    return defaults.cluster();
-  }
-
-  @Override
-  public Optional<ConfiguredCluster> clusterFor(String address) {
-    return defaults.clusterFor(address);
+  /** Completes the options of the command that is about to run. */
+  void resolve(ParseResult parsed) {
+    List<CommandLine> commands = parsed.asCommandLineList();
+    CommandSpec command = Iterables.getLast(commands).getCommandSpec();
+    boolean asksForHelp =
+        commands.stream()
+            .anyMatch(one -> one.isUsageHelpRequested() || one.isVersionHelpRequested());
+    if (!asksForHelp
+        && command.userObject() != null
+        && Commands.takesSettings(command.userObject().getClass())) {
+      access = Optional.of(CommandAccess.resolverFor(command, location));
+      CommandAccess.complete(command, access());
+    }
   }
 
   /**
@@ -220,25 +224,20 @@ public final class Lodestone implements Program {
     line.setUsageHelpAutoWidth(true);
     line.setParameterExceptionHandler(new UsageErrorMessages());
     line.setExecutionExceptionHandler(new FailureMessages());
-    line.setExecutionStrategy(parsed -> runAndPrint(parsed, out, err));
-
-    try {
-      return line.execute(
-          program.defaults.complete(line, err, DefaultMigrationFile.addTo(Path.of(""), arguments)));
-    } catch (LodestoneException e) {
-      return FailureMessages.print(e, err);
-    }
+    line.setExecutionStrategy(parsed -> program.runAndPrint(parsed, out, err));
+    return line.execute(DefaultMigrationFile.addTo(Path.of(""), arguments));
   }
 
-  private static int runAndPrint(ParseResult parsed, PrintWriter out, PrintWriter err) {
+  private int runAndPrint(ParseResult parsed, PrintWriter out, PrintWriter err) {
     if (ShortHelp.isRequested(parsed)) {
       ShortHelp.applyTo(parsed.commandSpec().commandLine());
     }
     try {
+      resolve(parsed);
       int code = new RunLast().execute(parsed);
       out.flush();
       return code;
-    } catch (StandardOutput.Failure e) {
+    } catch (LodestoneException e) {
       return FailureMessages.print(e, err);
     }
   }

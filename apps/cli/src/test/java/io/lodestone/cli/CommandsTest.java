@@ -78,8 +78,8 @@ final class CommandsTest {
 
   @Test
   void aUsageNamesWhatACommandNeeds() {
-    assertThat(Cli.run("backup", "verify", "--help").out())
-        .startsWith("Usage: lodestone backup verify --repository=URI [OPTIONS]\n");
+    assertThat(Cli.run("backup", "copy", "--help").out())
+        .startsWith("Usage: lodestone backup copy --to=URI [OPTIONS]\n");
     assertThat(Cli.run("restore", "--help").out())
         .startsWith("Usage: lodestone restore [OPTIONS] [COMMAND]\n");
   }

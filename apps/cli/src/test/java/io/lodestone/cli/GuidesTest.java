@@ -11,7 +11,6 @@ import io.lodestone.cli.migrate.DefaultMigrationFile;
 import io.lodestone.cli.migrate.MigrationSettings;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.process.Shutdown;
-import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.console.config.ConsoleConfigFile;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.StreamHost;
@@ -158,12 +157,12 @@ final class GuidesTest {
     }
     String[] arguments = line.stream().map(GuidesTest::inFolder).toArray(String[]::new);
     PrintWriter err = new PrintWriter(Writer.nullWriter());
-    CommandLine program = Commands.of(new Lodestone(new Shutdown()), arguments);
+    Lodestone lodestone = new Lodestone(new Shutdown(), new SettingsLocation(Map.of(), folder));
+    CommandLine program = Commands.of(lodestone, arguments).setErr(err);
     program.setCaseInsensitiveEnumValuesAllowed(true);
     Converters.register(program, err);
-    SettingsDefaults defaults = new SettingsDefaults(new SettingsLocation(Map.of(), folder));
-    String[] withFile = DefaultMigrationFile.addTo(folder, arguments);
-    ParseResult parsed = program.parseArgs(defaults.complete(program, err, withFile));
+    ParseResult parsed = program.parseArgs(DefaultMigrationFile.addTo(folder, arguments));
+    lodestone.resolve(parsed);
     // A store and a replica leave etcd's flags to the server.
     if (parsed.hasSubcommand() && !parsed.subcommand().unmatched().isEmpty()) {
       StoreConfig.read(parsed.subcommand().unmatched(), Map.of());

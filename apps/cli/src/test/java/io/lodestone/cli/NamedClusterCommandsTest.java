@@ -12,8 +12,8 @@ import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.backup.status.BackupStatus;
+import io.lodestone.cli.ctl.CtlSettings;
 import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.json.JsonMappers;
@@ -171,13 +171,10 @@ final class NamedClusterCommandsTest {
     assertThat(status.out()).contains("prod: can be restored", "test: its backup cannot be read");
     environment.put("LODESTONE_CLUSTER", "prod");
     run("backup get /greeting").succeeded();
-    assertThat(new SettingsDefaults(new SettingsLocation(environment, settings().getParent())))
-        .satisfies(
-            defaults -> {
-              assertThat(defaults.flagsForCtl(List.of("get", "a")))
-                  .contains("--endpoints=http://" + etcd.endpoints().get(0));
-              assertThat(defaults.flagsForCtl(List.of("--endpoints=b:1", "get", "a"))).isEmpty();
-            });
+    SettingsLocation location = new SettingsLocation(environment, settings().getParent());
+    assertThat(new CtlSettings(location, List.of("get", "a")).flags())
+        .contains("--endpoints=http://" + etcd.endpoints().get(0));
+    assertThat(new CtlSettings(location, List.of("--endpoints=b:1", "get", "a")).flags()).isEmpty();
 
     Files.writeString(settings(), "{damaged");
     run("backup list --repository " + backups()).succeeded();

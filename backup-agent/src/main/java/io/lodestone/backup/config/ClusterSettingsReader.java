@@ -7,14 +7,13 @@ import io.lodestone.backup.FlushPolicy;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.Credentials;
-import io.lodestone.client.Endpoint;
+import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.TlsOptions;
+import io.lodestone.repository.RepositoryReference;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
-import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.FilePaths;
@@ -33,7 +32,6 @@ import java.util.Optional;
 /** Reads the section for one cluster in the settings file of a backup agent. */
 final class ClusterSettingsReader {
   private static final ZoneId UTC = ZoneId.of("UTC");
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
   /** The default of etcd's {@code --quota-backend-bytes}. */
   private static final long QUOTA_BYTES = 2L << 30;
@@ -91,7 +89,13 @@ final class ClusterSettingsReader {
     NotifySettings notifications = new AlarmSettingsReader(secrets).notifications(group, seal);
     Optional<DeletionPolicy> deletions = AlarmSettingsReader.deletions(group);
     Optional<ClientOptions> movesTo =
-        group.has("moves-to") ? cluster(group.group("moves-to"), source) : Optional.empty();
+        group.has("moves-to")
+            ? cluster(
+                group.group("moves-to"),
+                source
+                    .map(any -> ClusterAccess.read(group.group("source")))
+                    .orElse(ClusterAccess.NONE))
+            : Optional.empty();
     if (movesTo.isPresent() && prefix.isPresent()) {
       group.mistake(
           "moves-to",
@@ -140,86 +144,44 @@ final class ClusterSettingsReader {
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {
-    return cluster(group, Optional.empty());
+    return cluster(group, ClusterAccess.NONE);
   }
 
   /** Reads how to reach a cluster. What the group does not say is taken from {@code defaults}. */
-  private Optional<ClientOptions> cluster(SettingsGroup group, Optional<ClientOptions> defaults) {
+  private Optional<ClientOptions> cluster(SettingsGroup group, ClusterAccess defaults) {
     if (!group.has("endpoints")) {
       group.mistake("endpoints", "no endpoints are given", "write endpoints: [https://host:2379]");
     }
-    Optional<TlsOptions> tls =
-        tls(group).map(own -> defaults.map(other -> inherit(own, other.tls())).orElse(own));
-    List<Endpoint> endpoints =
-        group.list(
-            "endpoints", text -> Endpoint.parse(text, tls.orElseGet(TlsOptions::ofPlatform)));
-    Optional<Credentials> login =
-        login(group).or(() -> defaults.flatMap(ClientOptions::credentials));
-    Duration timeout =
-        group
-            .value("command-timeout", Durations::positive)
-            .or(() -> defaults.map(ClientOptions::callTimeout))
-            .orElse(CALL_TIMEOUT);
+    ClusterAccess own = ClusterAccess.read(group);
+    Optional<ReloadingSecret> password = secrets.find(group, "password");
     group.checkNames();
-    return endpoints.isEmpty() || tls.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new ClientOptions(endpoints, tls.get(), login, timeout, timeout));
-  }
-
-  /** A cluster with a CA of its own inherits nothing about how its servers are verified. */
-  private static TlsOptions inherit(TlsOptions own, TlsOptions defaults) {
-    TlsOptions verification = own.caFile().isPresent() ? own : defaults;
-    return new TlsOptions(
-        verification.caFile(),
-        own.certificateFile().or(defaults::certificateFile),
-        own.keyFile().or(defaults::keyFile),
-        own.serverName().or(verification::serverName),
-        own.insecureSkipVerify() || verification.insecureSkipVerify());
-  }
-
-  private static Optional<TlsOptions> tls(SettingsGroup group) {
-    Optional<Path> ca = group.value("cacert", FilePaths::parse);
-    Optional<Path> certificate = group.value("cert", FilePaths::parse);
-    Optional<Path> key = group.value("key", FilePaths::parse);
-    Optional<String> serverName = group.text("tls-server-name");
-    boolean trusting = group.value("insecure-skip-tls-verify", Booleans::required).orElse(false);
     try {
-      return Optional.of(new TlsOptions(ca, certificate, key, serverName, trusting));
+      TlsOptions unused = own.tls().toOptions();
     } catch (LodestoneException e) {
-      group.mistake(certificate.isPresent() ? "cert" : "key", e.getMessage(), e.hint());
+      group.mistake(
+          own.tls().certificateFile().isPresent() ? "cert" : "key", e.getMessage(), e.hint());
       return Optional.empty();
     }
-  }
-
-  private Optional<Credentials> login(SettingsGroup group) {
-    Optional<String> user = group.text("user");
-    Optional<ReloadingSecret> password = secrets.find(group, "password");
-    if (user.isPresent() && !group.has("password-file") && !group.has("password-env")) {
-      group.mistake(
-          "user",
-          "user " + user.get() + " has no password",
-          "add password-file or password-env next to it");
+    if (own.endpoints().isEmpty() || (own.login().user().isPresent() && password.isEmpty())) {
+      return Optional.empty();
     }
-    if (user.isEmpty() && password.isPresent()) {
-      group.mistake("user", "there is a password, but no user", "write user: NAME");
-    }
-    return user.flatMap(name -> password.map(word -> new Credentials(name, word)));
+    // A cluster with a CA of its own inherits nothing about how its servers are verified.
+    ClusterAccess inherited =
+        own.tls().caFile().isPresent()
+            ? defaults.withTls(defaults.tls().onlyCertificate())
+            : defaults;
+    return Optional.of(own.or(inherited).toClientOptions(secrets.environment()));
   }
 
   /** Reads the repository: an address alone, or a group with an address and its keys. */
   Optional<RepositorySettings> repository(SettingsGroup cluster) {
-    if (cluster.isText("repository")) {
+    if (cluster.isText("repository") || !cluster.has("repository")) {
       return place(cluster, "repository");
-    }
-    if (!cluster.has("repository")) {
-      cluster.mistake(
-          "repository", "no repository is given", "write repository: s3://bucket/prefix");
-      return Optional.empty();
     }
     SettingsGroup group = cluster.group("repository");
     ContentCipher cipher =
         secrets.keyset(group, "keyset").map(ContentCipher.class::cast).orElse(ContentCipher.NONE);
-    return place(group, cipher);
+    return place(group, RepositoryReference.read(group, /* hasKeyset= */ true), cipher);
   }
 
   /** Reads the repository for copies. It needs no keyset, since contents are copied as they are. */
@@ -227,47 +189,30 @@ final class ClusterSettingsReader {
     if (!cluster.has("copy-to")) {
       return Optional.empty();
     }
-    return cluster.isText("copy-to")
-        ? place(cluster, "copy-to")
-        : place(cluster.group("copy-to"), ContentCipher.NONE);
+    if (cluster.isText("copy-to")) {
+      return place(cluster, "copy-to");
+    }
+    SettingsGroup group = cluster.group("copy-to");
+    return place(
+        group, RepositoryReference.read(group, /* hasKeyset= */ false), ContentCipher.NONE);
   }
 
   private static Optional<RepositorySettings> place(SettingsGroup cluster, String name) {
-    return cluster
-        .value(name, ClusterSettingsReader::address)
-        .map(address -> new RepositorySettings(address, Optional.empty(), ContentCipher.NONE));
+    return RepositoryReference.read(cluster, name)
+        .map(
+            found -> new RepositorySettings(found.address(), Optional.empty(), ContentCipher.NONE));
   }
 
-  private Optional<RepositorySettings> place(SettingsGroup group, ContentCipher cipher) {
-    Optional<String> address =
-        group.required(
-            "address", "write address: s3://bucket/prefix", ClusterSettingsReader::address);
-    Optional<ObjectStoreCredentials> credentials = credentials(group);
-    group.checkNames();
-    return address.map(at -> new RepositorySettings(at, credentials, cipher));
-  }
-
-  Optional<ObjectStoreCredentials> credentials(SettingsGroup group) {
+  /** Reads the bucket's keys at once, so that one that is missing is a mistake of its setting. */
+  private Optional<RepositorySettings> place(
+      SettingsGroup group, Optional<RepositoryReference> reference, ContentCipher cipher) {
     Optional<ReloadingSecret> access = secrets.find(group, "access-key");
     Optional<ReloadingSecret> secret = secrets.find(group, "secret-key");
     Optional<ReloadingSecret> token = secrets.find(group, "session-token");
-    if (access.isPresent() != secret.isPresent()) {
-      group.mistake(
-          "address",
-          "an access key and a secret key must be set together",
-          "set both, or neither to use those in the environment");
-    } else if (token.isPresent() && access.isEmpty()) {
-      group.mistake(
-          "address",
-          "a session token needs its access key and secret key",
-          "add access-key-file and secret-key-file next to it");
-    }
-    return access.flatMap(id -> secret.map(key -> new ObjectStoreCredentials(id, key, token)));
-  }
-
-  private static String address(String text) {
-    ObjectStores.check(text);
-    return text;
+    group.checkNames();
+    Optional<ObjectStoreCredentials> credentials =
+        access.flatMap(id -> secret.map(key -> new ObjectStoreCredentials(id, key, token)));
+    return reference.map(found -> new RepositorySettings(found.address(), credentials, cipher));
   }
 
   /** Reads when captured changes become durable. */

@@ -5,15 +5,14 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.keys.KeyServiceUnavailableException;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.keys.Keysets;
-import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.settings.TextFile;
 import io.lodestone.tls.ReloadingSecret;
+import io.lodestone.tls.SecretSource;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * Reads the secrets to which a settings file refers. The setting {@code <name>-file} names a file
@@ -22,10 +21,6 @@ import java.util.regex.Pattern;
  * no message shows one. Immutable.
  */
 final class SecretReader {
-  /**
-   * Matches names of variables. Any other value may be the secret itself, and must not be shown.
-   */
-  private static final Pattern VARIABLE = Pattern.compile("[A-Z_][A-Z0-9_]*");
 
   private final Map<String, String> environment;
   private final Consumer<String> keyServiceDown;
@@ -46,17 +41,7 @@ final class SecretReader {
    * The secret that {@code group} refers to; empty if it refers to none, or if a mistake was found.
    */
   Optional<ReloadingSecret> find(SettingsGroup group, String name) {
-    String file = name + "-file";
-    String variable = name + "-env";
-    if (group.has(file) && group.has(variable)) {
-      group.mistake(variable, file + " and " + variable + " are both set", "keep one of them");
-    }
-    if (group.has(name)) {
-      group.mistake(
-          name, "'" + name + "' does not belong in a settings file", "write " + file + " instead");
-    }
-    Optional<ReloadingSecret> inFile = group.value(file, SecretReader::firstLine);
-    return inFile.or(() -> group.value(variable, this::variable).map(ReloadingSecret::fixed));
+    return SecretSource.open(group, name, environment);
   }
 
   /**
@@ -81,21 +66,7 @@ final class SecretReader {
     }
   }
 
-  private static ReloadingSecret firstLine(String path) {
-    // If somebody has written the secret itself instead of a path, the message must not show it.
-    return ReloadingSecret.inFile(
-        FilePaths.parse(path), path.contains("/") ? path : "the file named here");
-  }
-
-  private String variable(String name) {
-    return Optional.ofNullable(environment.get(name))
-        .filter(value -> !value.isEmpty())
-        .orElseThrow(
-            () ->
-                new LodestoneException(
-                    "the variable "
-                        + (VARIABLE.matcher(name).matches() ? name : "named here")
-                        + " is not set",
-                    "set it, and put the variable's name here, not the secret"));
+  Map<String, String> environment() {
+    return environment;
   }
 }

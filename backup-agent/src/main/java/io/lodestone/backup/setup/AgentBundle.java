@@ -1,6 +1,7 @@
 package io.lodestone.backup.setup;
 
 import com.google.common.base.Splitter;
+import io.lodestone.backup.config.LocalAddresses;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.repository.objects.ObjectStores;
@@ -225,7 +226,7 @@ record AgentBundle(
 
   private static String listen(String address, ClientOptions member) {
     int colon = address.lastIndexOf(':');
-    return colon < 1 || MemberUrls.isThisMachine(address.substring(0, colon))
+    return colon < 1 || LocalAddresses.include(address.substring(0, colon))
         ? address
         : member.endpoints().get(0).host() + address.substring(colon);
   }

@@ -178,10 +178,11 @@ public final class AgentDelivery {
     String text = Files.readString(settings);
     for (NamedCluster cluster : clusters(settings)) {
       InstallationFinder finder = new InstallationFinder(machine).forCluster(cluster.endpoints());
+      Map<String, Object> source = cluster.access().toSettings();
       for (String setting : List.of("cacert", "cert", "key")) {
         Optional<String> absent =
-            cluster
-                .source(setting)
+            Optional.ofNullable(source.get(setting))
+                .map(Object::toString)
                 .filter(
                     path ->
                         machine.find(path).isEmpty()

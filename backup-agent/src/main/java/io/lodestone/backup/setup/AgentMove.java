@@ -40,8 +40,8 @@ public final class AgentMove {
       return new Source(
           cluster.name(),
           cluster.endpoints(),
-          cluster.source("cert").orElse(""),
-          cluster.source("key").orElse(""));
+          cluster.access().tls().certificateFile().map(Path::toString).orElse(""),
+          cluster.access().tls().keyFile().map(Path::toString).orElse(""));
     }
   }
 

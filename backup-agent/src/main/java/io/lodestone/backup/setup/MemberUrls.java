@@ -1,13 +1,11 @@
 package io.lodestone.backup.setup;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.LocalAddresses;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.List;
@@ -54,20 +52,7 @@ record MemberUrls(List<Endpoint> urls) {
     List<InetAddress> addresses = resolve(configured);
     return !Collections.disjoint(addresses, resolve(advertised))
         || (addresses.stream().anyMatch(InetAddress::isLoopbackAddress)
-            && isThisMachine(advertised));
-  }
-
-  static boolean isThisMachine(String host) {
-    try {
-      for (InetAddress address : resolve(host)) {
-        if (address.isAnyLocalAddress() || NetworkInterface.getByInetAddress(address) != null) {
-          return true;
-        }
-      }
-      return false;
-    } catch (SocketException e) {
-      throw new UncheckedIOException(e);
-    }
+            && LocalAddresses.include(advertised));
   }
 
   private static List<InetAddress> resolve(String host) {

@@ -1,12 +1,15 @@
 package io.lodestone.backup.setup;
 
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.TlsOptions;
+import io.lodestone.client.ClusterAccess;
+import io.lodestone.client.ClusterLogin;
+import io.lodestone.client.Credentials;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.repository.RepositoryReference;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.machine.AgentFiles;
-import io.lodestone.settings.Durations;
+import io.lodestone.tls.SecretSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,14 +71,8 @@ record SettingsDraft(
     lines.add(HEADING);
     lines.add("clusters:");
     lines.add("  " + quoted(name) + ":");
-    addSource(lines);
-    lines.add("    repository:");
-    lines.add(setting("address", repository));
-    if (credentials.isPresent()) {
-      lines.add(reference("access-key"));
-      lines.add(reference("secret-key"));
-    }
-    keyset.ifPresent(address -> lines.add(setting("keyset", address)));
+    addSection(lines, "source", sourceAccess().toSettings());
+    addSection(lines, "repository", repositoryReference().toSettings());
     lines.add("    create-repository: false    # a missing one is an alarm");
     if (keepsFiles && keepsAgent) {
       lines.add(
@@ -105,25 +102,41 @@ record SettingsDraft(
     return String.join("\n", lines) + "\n";
   }
 
-  private void addSource(List<String> lines) {
-    lines.add("    source:");
-    lines.add("      endpoints: " + EndpointsText.format(source.endpoints()));
-    TlsOptions tls = source.tls();
-    tls.caFile().ifPresent(one -> lines.add(path("cacert", one)));
-    tls.certificateFile().ifPresent(one -> lines.add(path("cert", one)));
-    tls.keyFile().ifPresent(one -> lines.add(path("key", one)));
-    tls.serverName().ifPresent(one -> lines.add(setting("tls-server-name", one)));
-    if (tls.insecureSkipVerify()) {
-      lines.add("      insecure-skip-tls-verify: true");
+  private ClusterAccess sourceAccess() {
+    return ClusterAccess.of(source)
+        .withLogin(
+            new ClusterLogin(
+                source.credentials().map(Credentials::user),
+                file.toString(),
+                source.credentials().map(any -> saved("password"))));
+  }
+
+  private RepositoryReference repositoryReference() {
+    return new RepositoryReference(
+        repository,
+        keyset,
+        credentials.map(
+            any ->
+                new RepositoryReference.BucketKeys(
+                    saved("access-key"), saved("secret-key"), Optional.empty())));
+  }
+
+  private SecretSource saved(String setting) {
+    return new SecretSource.InFile(secret(setting));
+  }
+
+  private static void addSection(List<String> lines, String name, Map<String, Object> settings) {
+    lines.add("    " + name + ":");
+    settings.forEach((setting, value) -> lines.add("      " + setting + ": " + yaml(value)));
+  }
+
+  private static String yaml(Object value) {
+    if (value instanceof List<?> endpoints) {
+      return EndpointsText.format(endpoints);
     }
-    lines.add("      command-timeout: " + Durations.text(source.callTimeout()));
-    source
-        .credentials()
-        .ifPresent(
-            login -> {
-              lines.add(setting("user", login.user()));
-              lines.add(reference("password"));
-            });
+    return value instanceof Boolean
+        ? value.toString()
+        : quoted((value instanceof Path path ? path.toAbsolutePath() : value).toString());
   }
 
   private String reference(String secret) {

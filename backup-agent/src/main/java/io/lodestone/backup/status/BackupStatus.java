@@ -1,6 +1,5 @@
 package io.lodestone.backup.status;
 
-import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
@@ -22,7 +21,6 @@ import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.RepositoryRemedy;
-import io.lodestone.settings.FilePaths;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -164,7 +162,7 @@ public record BackupStatus(
       throws IOException {
     Optional<Lineage> own;
     try (EtcdConnection connection = EtcdConnection.open(cluster.source())) {
-      long history = Lineage.history(connection.clusterId(), cluster.prefix().map(KeyText::parse));
+      long history = Lineage.history(connection.clusterId(), cluster.prefix());
       own = repository.newestOwnedBy(history, cluster.identity(), connection::range);
     } catch (ForeignBackupException e) {
       throw e;
@@ -212,9 +210,7 @@ public record BackupStatus(
               List.of(RepositoryRemedy.RUN_DRILL)));
     }
     CertificateExpiry.warnings(
-            cluster.source("cert").map(FilePaths::parse),
-            cluster.source("cacert").map(FilePaths::parse),
-            now)
+            cluster.access().tls().certificateFile(), cluster.access().tls().caFile(), now)
         .forEach(text -> warnings.add(remark(text, CertificateExpiry.HINT)));
     MemberWarnings members = MemberWarnings.read(repository.source(lineage).notes());
     warnings.addAll(members.warnings());

@@ -108,7 +108,12 @@ final class CallFailures {
   }
 
   private static StoreException refused(String what, ErrorCode code, Throwable cause) {
-    return new StoreException(code, what + " was refused: " + code.text(), hint(code), cause);
+    StoreException refusal =
+        new StoreException(code, what + " was refused: " + code.text(), hint(code), cause);
+    if (code == ErrorCode.USER_EMPTY) {
+      refusal.remediedBy(ClientRemedy.LOGIN);
+    }
+    return refusal;
   }
 
   private static String hint(ErrorCode code) {

@@ -61,7 +61,9 @@ public record ClientOptions(
   /** The same options, but a refused login names {@code side}. */
   public ClientOptions forSide(ClusterSide side) {
     return credentials
-        .map(login -> new Credentials(login.user(), login.secret(), Optional.of(side)))
+        .map(
+            login ->
+                new Credentials(login.user(), login.secret(), Optional.of(side), login.origin()))
         .map(this::withCredentials)
         .orElse(this);
   }

@@ -8,6 +8,10 @@ import org.jspecify.annotations.NullMarked;
 public enum ClientRemedy implements Remedy {
   /** Name the members' client addresses. */
   NAME_ENDPOINTS,
+  /** Give a user and its password. */
+  LOGIN,
+  /** Give the password of a user. */
+  PASSWORD,
   /** Give the destination a login of its own. */
   DESTINATION_LOGIN,
   /** Name the address at which a proxy listens. */

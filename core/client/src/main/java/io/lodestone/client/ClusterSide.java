@@ -23,7 +23,7 @@ public enum ClusterSide {
             new StoreException(
                 refusal.code(),
                 "the destination refused the login: " + refusal.getMessage(),
-                "check the user name and password; the destination can have a login of its own",
+                refusal.hint() + "; the destination can have a login of its own",
                 refusal);
         named.remediedBy(ClientRemedy.DESTINATION_LOGIN);
         yield named;

@@ -101,6 +101,12 @@ public final class EtcdConnection implements AutoCloseable {
   private final ClientOptions options;
   private final Function<Endpoint, ClientOptions> ofMember;
   private final ClusterIdentity identity;
+
+  /**
+   * The connection that this one was made from. It gets the tokens, if this one reaches a learner.
+   */
+  private final Optional<EtcdConnection> parent;
+
   private final Map<Endpoint, PinnedChannel> pins = new ConcurrentHashMap<>();
   private final Map<Endpoint, MemberChannel> channels = new LinkedHashMap<>();
   private final Map<Endpoint, Channel> loggedIn = new LinkedHashMap<>();
@@ -111,15 +117,19 @@ public final class EtcdConnection implements AutoCloseable {
   private volatile Optional<LodestoneException> lastFailure = Optional.empty();
 
   private EtcdConnection(
-      ClientOptions options, Function<Endpoint, ClientOptions> ofMember, ClusterIdentity identity) {
+      ClientOptions options,
+      Function<Endpoint, ClientOptions> ofMember,
+      ClusterIdentity identity,
+      Optional<EtcdConnection> parent) {
     this.identity = identity;
+    this.parent = parent;
     this.ofMember = ofMember;
     this.options = options;
   }
 
   /** Reads the TLS files; fails if they are unusable. Does not connect yet. */
   public static EtcdConnection open(ClientOptions options) {
-    return open(options, endpoint -> options, new ClusterIdentity());
+    return open(options, endpoint -> options, new ClusterIdentity(), Optional.empty());
   }
 
   /** The same for one cluster whose {@code further} members need other TLS files. */
@@ -129,12 +139,16 @@ public final class EtcdConnection implements AutoCloseable {
     return open(
         options.withEndpoints(all),
         endpoint -> further.endpoints().contains(endpoint) ? further : options,
-        new ClusterIdentity());
+        new ClusterIdentity(),
+        Optional.empty());
   }
 
   private static EtcdConnection open(
-      ClientOptions options, Function<Endpoint, ClientOptions> ofMember, ClusterIdentity identity) {
-    EtcdConnection connection = new EtcdConnection(options, ofMember, identity);
+      ClientOptions options,
+      Function<Endpoint, ClientOptions> ofMember,
+      ClusterIdentity identity,
+      Optional<EtcdConnection> parent) {
+    EtcdConnection connection = new EtcdConnection(options, ofMember, identity, parent);
     for (Endpoint endpoint : options.endpoints()) {
       MemberChannel channel = Channels.open(endpoint, ofMember.apply(endpoint));
       connection.channels.put(endpoint, channel);
@@ -155,7 +169,11 @@ public final class EtcdConnection implements AutoCloseable {
     PinnedChannel pinned = pins.get(member);
     return pinned != null
         ? pinned(member, pinned.expected())
-        : open(ofMember.apply(member).withEndpoints(List.of(member)));
+        : open(
+            ofMember.apply(member).withEndpoints(List.of(member)),
+            ofMember,
+            new ClusterIdentity(),
+            Optional.of(this));
   }
 
   /**
@@ -167,7 +185,11 @@ public final class EtcdConnection implements AutoCloseable {
 
   private EtcdConnection pinned(Endpoint endpoint, ExpectedMember expected) {
     EtcdConnection member =
-        open(ofMember.apply(endpoint).withEndpoints(List.of(endpoint)), ofMember, identity);
+        open(
+            ofMember.apply(endpoint).withEndpoints(List.of(endpoint)),
+            ofMember,
+            identity,
+            Optional.of(this));
     member.pins.put(endpoint, member.pin(endpoint, expected));
     return member;
   }
@@ -634,7 +656,12 @@ public final class EtcdConnection implements AutoCloseable {
         return answer;
       } catch (LodestoneException e) {
         boolean exhausted = attempt + 1 >= members * ROUNDS || System.nanoTime() - deadline >= 0;
-        if (exhausted || !mayMoveOn(e, safety)) {
+        // A learner refuses before it does anything, so each other member is asked once.
+        boolean atLearner =
+            e instanceof StoreException refused
+                && refused.code() == ErrorCode.NOT_SUPPORTED_FOR_LEARNER
+                && attempt + 1 < members;
+        if (exhausted || !(atLearner || mayMoveOn(e, safety))) {
           throw e;
         }
       }
@@ -724,8 +751,11 @@ public final class EtcdConnection implements AutoCloseable {
       if (e.code() == ErrorCode.AUTH_NOT_ENABLED) {
         return "";
       }
-      if (e.code() == ErrorCode.AUTHENTICATION_FAILED && credentials.side().isPresent()) {
-        throw credentials.side().get().refusedLogin(e);
+      if (e.code() == ErrorCode.AUTHENTICATION_FAILED) {
+        throw credentials.explain(e);
+      }
+      if (e.code() == ErrorCode.NOT_SUPPORTED_FOR_LEARNER && parent.isPresent()) {
+        return parent.get().login();
       }
       throw e;
     }

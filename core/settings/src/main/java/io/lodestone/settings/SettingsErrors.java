@@ -30,6 +30,10 @@ public final class SettingsErrors {
     return count;
   }
 
+  Path file() {
+    return file;
+  }
+
   public boolean isEmpty() {
     return found.isEmpty();
   }

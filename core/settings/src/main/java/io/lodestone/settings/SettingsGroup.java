@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,7 +52,15 @@ public final class SettingsGroup {
 
   /** The outermost group of a file, which may be empty; a mistake if it is something else. */
   public static SettingsGroup of(YamlFile file, SettingsErrors mistakes) {
-    Optional<Node> root = file.nodes();
+    return of(file.nodes(), mistakes);
+  }
+
+  /** The same for the file's content, which was read elsewhere. */
+  public static SettingsGroup of(YamlFile file, String content, SettingsErrors mistakes) {
+    return of(file.compose(content), mistakes);
+  }
+
+  private static SettingsGroup of(Optional<Node> root, SettingsErrors mistakes) {
     if (root.isEmpty()) {
       return new SettingsGroup("the file", Optional.empty(), mistakes, Optional.empty());
     }
@@ -130,6 +139,11 @@ public final class SettingsGroup {
    */
   public int line(String setting) {
     return find(setting).map(Entry::place).orElse(place).map(Mark::getLine).orElse(0) + 1;
+  }
+
+  /** Names the place of a setting in messages, such as {@code /etc/lodestone/agent.yaml:7}. */
+  public String origin(String setting) {
+    return place.isEmpty() ? "the setting " + setting : mistakes.file() + ":" + line(setting);
   }
 
   public boolean has(String setting) {
@@ -220,12 +234,19 @@ public final class SettingsGroup {
         : of("'" + setting + "'", entry.value(), mistakes, inherited);
   }
 
+  /** One of the {@link #groups}. Fails unless it is among the {@link #names}. */
+  public SettingsGroup group(String setting, SettingsGroup common) {
+    return of(
+        "'" + setting + "'",
+        Objects.requireNonNull(entries.get(setting)).value(),
+        mistakes,
+        Optional.of(common));
+  }
+
   /** The groups inside this one, by name, each with {@code common} as its defaults. */
   public Map<String, SettingsGroup> groups(SettingsGroup common) {
     Map<String, SettingsGroup> all = new LinkedHashMap<>();
-    entries.forEach(
-        (named, entry) ->
-            all.put(named, of("'" + named + "'", entry.value(), mistakes, Optional.of(common))));
+    entries.keySet().forEach(named -> all.put(named, group(named, common)));
     return all;
   }
 

@@ -74,12 +74,17 @@ public final class YamlFile {
 
   /** The document with the places of all its parts; empty if it has none. */
   Optional<Node> nodes() {
+    return compose(text());
+  }
+
+  /** Reads the file without parsing it. */
+  public String text() {
     try {
       if (Files.size(path) > LARGEST) {
         throw new InvalidConfigException(
             "config file " + path + " is larger than 1 MiB", "is it the right file?");
       }
-      return compose(TextFile.read(path));
+      return TextFile.read(path);
     } catch (IOException e) {
       throw new InvalidConfigException(
           "cannot read config file " + path + ": " + TextFile.reason(e), TextFile.hint(e), e);

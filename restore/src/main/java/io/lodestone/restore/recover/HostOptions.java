@@ -24,7 +24,17 @@ record HostOptions(RecoveryHost.Setup setup, boolean restoresAgent, Optional<Pat
     String kept = setup.map().oldOf(host);
     List<KeptFile> files = source.files(kept, source.hasEtcdMoved(kept, at) ? Instant.MAX : at);
     if (!restoresAgent) {
-      return setup.with(AgentFiles.without(files));
+      // The machine does not get the agent's files, so it cannot find the kept login itself.
+      MemberLogin given = setup.login();
+      MemberLogin login =
+          SavedLogins.keptIn(files)
+              .filter(any -> given.user().isEmpty())
+              .map(
+                  saved ->
+                      new MemberLogin(
+                          saved.user(), saved.password(), given.certificateFile(), given.keyFile()))
+              .orElse(given);
+      return setup.with(AgentFiles.without(files)).with(login);
     }
     return setup.with(
         agentKeyset.isPresent() ? AgentFiles.withKeyset(files, agentKeyset.get()) : files);

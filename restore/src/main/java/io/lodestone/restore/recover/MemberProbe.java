@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.ErrorCode;
@@ -13,7 +14,6 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
-import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.machine.Installation.ClientAccess;
@@ -48,16 +48,19 @@ final class MemberProbe {
   private static final Duration PATIENT = Duration.ofSeconds(30);
 
   private static final Set<ErrorCode> LOGIN_NEEDED =
-      EnumSet.of(ErrorCode.USER_EMPTY, ErrorCode.PERMISSION_DENIED, ErrorCode.USER_NOT_FOUND);
+      EnumSet.of(
+          ErrorCode.USER_EMPTY,
+          ErrorCode.PERMISSION_DENIED,
+          ErrorCode.USER_NOT_FOUND,
+          ErrorCode.AUTHENTICATION_FAILED);
 
-  private final Machine machine;
   private final ClientAccess access;
-  private final MemberLogin login;
+  private final LoginChoice logins;
 
-  MemberProbe(Machine machine, ClientAccess access, MemberLogin login) {
-    this.machine = machine;
+  MemberProbe(
+      Machine machine, ClientAccess access, MemberLogin login, List<SavedLogins.Candidate> saved) {
     this.access = access;
-    this.login = login;
+    this.logins = new LoginChoice(machine, access, login, saved);
   }
 
   private EtcdConnection connect(String endpoint, Duration timeout) {
@@ -65,20 +68,11 @@ final class MemberProbe {
   }
 
   ClientOptions options(String endpoint, Duration timeout) {
-    TlsOptions tls =
-        new TlsOptions(
-            access.caFile().map(this::file),
-            login.certificateFile().or(access::certificateFile).map(this::file),
-            login.keyFile().or(access::keyFile).map(this::file),
-            Optional.empty(),
-            access.selfSigned());
-    ClientOptions options = ClientOptions.of(endpoint).withTimeouts(timeout, timeout);
-    ClientOptions secured = options.endpoints().get(0).tls() ? options.withTls(tls) : options;
-    return login.user().map(user -> secured.withUser(user, login.password())).orElse(secured);
+    return logins.at(endpoint, timeout).options();
   }
 
-  private Path file(String path) {
-    return machine.find(path).orElseGet(() -> machine.resolve(path));
+  LoginChoice logins() {
+    return logins;
   }
 
   static boolean needsLogin(LodestoneException failure) {
@@ -107,7 +101,8 @@ final class MemberProbe {
    */
   HashProof prove(List<String> peerUrls, RecoveryPlan plan, Restore source, Path scratch)
       throws IOException, InterruptedException {
-    try (EtcdConnection member = connect(access.endpoint(), PATIENT)) {
+    LoginChoice.Chosen login = logins.at(access.endpoint(), PATIENT);
+    try (EtcdConnection member = EtcdConnection.open(login.options())) {
       Endpoint endpoint = member.endpoints().get(0);
       member.memberList().stream()
           .filter(listed -> !Collections.disjoint(listed.getPeerURLsList(), peerUrls))
@@ -136,7 +131,12 @@ final class MemberProbe {
           Optional.of(Integer.toUnsignedLong(found.hash())), "", Optional.of(revision));
     } catch (LodestoneException e) {
       if (needsLogin(e)) {
-        return new HashProof(Optional.empty(), "reading its hash requires a root login");
+        return new HashProof(
+            Optional.empty(),
+            String.join(
+                "; ",
+                Iterables.concat(
+                    List.of("reading its hash requires a root login"), login.refusals())));
       }
       if (e instanceof StoreException refusal && refusal.code() == ErrorCode.COMPACTED) {
         return new HashProof(Optional.empty(), "it has since compacted the restored revision");

@@ -237,7 +237,11 @@ record MemberSetup(
   }
 
   MemberProbe probe() {
-    return new MemberProbe(preview, installation.access(), request.login());
+    return new MemberProbe(
+        preview,
+        installation.access(),
+        request.login(),
+        SavedLogins.of(preview, request.files(), installation));
   }
 
   /** See {@link LocalMember#startDependents}. */

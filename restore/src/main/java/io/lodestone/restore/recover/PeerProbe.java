@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether the members that a source records still run. Tries each one's client URLs, then
@@ -86,7 +87,7 @@ final class PeerProbe implements Peers, PeerSearch.Ports {
     if (!Endpoint.isSocket(url) && !isOpen(url)) {
       return Optional.empty();
     }
-    try (EtcdConnection member = EtcdConnection.open(access.options(url, TIMEOUT))) {
+    try (EtcdConnection member = EtcdConnection.open(optionsToAsk(url))) {
       StatusResponse status = member.status(member.endpoints().get(0));
       return Optional.of(
           new PeerStatus(
@@ -101,6 +102,34 @@ final class PeerProbe implements Peers, PeerSearch.Ports {
       return MemberProbe.needsLogin(e)
           ? Optional.of(new PeerStatus(url, PeerStatus.State.HAS_LEADER, "", 0, List.of()))
           : Optional.empty();
+    }
+  }
+
+  /** A login needs a leader and a voter, so other members are asked without one. */
+  private ClientOptions optionsToAsk(String url) {
+    ClientOptions withoutUser = access.logins().withoutUser(url, TIMEOUT);
+    if (access.logins().hasUser() && takesNoLogin(withoutUser)) {
+      return withoutUser;
+    }
+    LoginChoice.Chosen chosen = access.logins().at(url, TIMEOUT);
+    chosen
+        .refusals()
+        .forEach(
+            refusal ->
+                LoggerFactory.getLogger(PeerProbe.class)
+                    .atWarn()
+                    .addKeyValue("member", url)
+                    .addKeyValue("reason", refusal)
+                    .log("cannot log in as root"));
+    return chosen.options();
+  }
+
+  private static boolean takesNoLogin(ClientOptions withoutUser) {
+    try (EtcdConnection member = EtcdConnection.open(withoutUser)) {
+      StatusResponse status = member.status(member.endpoints().get(0));
+      return status.getLeader() == 0 || status.getIsLearner();
+    } catch (LodestoneException e) {
+      return false; // It may want a login even for its status, or another certificate.
     }
   }
 
@@ -147,7 +176,7 @@ final class PeerProbe implements Peers, PeerSearch.Ports {
 
   private List<MemberList.Entry> membersAtPeerPort(String url) {
     try {
-      ClientOptions options = access.options(url, TIMEOUT);
+      ClientOptions options = access.logins().withoutUser(url, TIMEOUT);
       String page = new MetricsScraper(options).page(options.endpoints().get(0), "/members");
       List<MemberList.Entry> members = new ArrayList<>();
       for (JsonNode row : JsonMappers.withOptionalsAndTimes().build().readTree(page)) {

@@ -103,6 +103,11 @@ interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       return new Setup(installation, files, login, true, map, keys, resumes, undoes, clusterUrls);
     }
 
+    Setup with(MemberLogin other) {
+      return new Setup(
+          installation, files, other, replacesFiles, map, keys, resumes, undoes, clusterUrls);
+    }
+
     Setup with(List<KeptFile> kept) {
       return new Setup(
           installation, kept, login, replacesFiles, map, keys, resumes, undoes, clusterUrls);

@@ -101,10 +101,10 @@ record Surveyor(
   private Setup setup(
       Host host, Instant at, Optional<RecoveryHost.Keys> keys, Optional<RecoveryPlan> resumes)
       throws IOException {
-    Setup chosen = options.setup();
+    Setup chosen = undoes.isPresent() ? options.setup() : options.setupOf(host.name(), source, at);
     return new Setup(
         chosen.installation(),
-        undoes.isPresent() ? List.of() : options.setupOf(host.name(), source, at).files(),
+        chosen.files(),
         chosen.login(),
         chosen.replacesFiles() && undoes.isEmpty(),
         map(),

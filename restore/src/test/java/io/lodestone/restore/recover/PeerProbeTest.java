@@ -31,7 +31,7 @@ final class PeerProbeTest {
       Peers peers =
           new PeerProbe(
               new MemberProbe(
-                  new Machine(folder, "m1", Optional.empty()), access, MemberLogin.NONE),
+                  new Machine(folder, "m1", Optional.empty()), access, MemberLogin.NONE, List.of()),
               shared);
       List<MemberList.Entry> members =
           peers.askOwnMember().orElseThrow().members().stream()

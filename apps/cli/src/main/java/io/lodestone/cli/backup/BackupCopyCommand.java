@@ -2,7 +2,11 @@ package io.lodestone.cli.backup;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.AccessOptions;
+import io.lodestone.cli.option.CommandAccess;
 import io.lodestone.cli.option.CompressionOption;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
@@ -25,6 +29,7 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
@@ -49,15 +54,16 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone backup copy --from s3://backups/prod --to file:/mnt/elsewhere/prod   # from cron")
-public final class BackupCopyCommand implements Callable<Integer> {
+public final class BackupCopyCommand implements Callable<Integer>, AccessOptions {
   @Spec private CommandSpec command;
 
   @Option(
       names = {"--from", "--repository"},
-      required = true,
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description = "the repository to copy")
+  private Optional<String> given = Optional.empty();
+
   private String from = "";
 
   @Option(
@@ -172,5 +178,22 @@ public final class BackupCopyCommand implements Callable<Integer> {
   private RepositoryOrSnapshot opener(String address, ContentCipher cipher) {
     RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(address).withKeyset(cipher);
     return Program.of(command).credentialsFor(from).map(opener::withCredentials).orElse(opener);
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    return given.isPresent()
+        ? AccessRequest.RepositoryNeed.OPTIONAL
+        : AccessRequest.RepositoryNeed.REQUIRED;
+  }
+
+  @Override
+  public boolean namesTarget() {
+    return given.isPresent();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    from = CommandAccess.requireRepository(command, access, given);
   }
 }

@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.daemon.RequestedBase;
 import io.lodestone.backup.files.FileSelection;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.RepositoryOption;
@@ -34,7 +37,7 @@ import picocli.CommandLine.Spec;
  * The options that {@code backup run} and {@code backup snapshot} share. Also runs the {@link
  * Backup} that they describe.
  */
-final class BackupOptions {
+final class BackupOptions implements AccessOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
@@ -178,5 +181,10 @@ final class BackupOptions {
             .fact("bytes", new Report.Size(report.bytes()))
             .fact("bases", report.bases())
             .fact("seconds", report.elapsed().toMillis() / 1000.0));
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    prefix = prefix.or(() -> access.clusterOf(cluster.given()).flatMap(NamedCluster::prefix));
   }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.ProgramLogging;
-import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
 import io.lodestone.ctl.command.FailureReport;
@@ -56,20 +55,21 @@ public final class CtlCommand implements Callable<Integer> {
       System.setProperty(ProgramLogging.LEVEL, "ERROR");
     }
     ProcessHost host = new ProcessHost(Hints::of);
-    SettingsDefaults settings = new SettingsDefaults(SettingsLocation.here());
+    CtlSettings settings = new CtlSettings(SettingsLocation.here(), arguments);
     List<ByteString> bytes = new ArrayList<>();
     int refused =
         FailureReport.exitCodeOf(
             () -> {
-              settings
-                  .flagsForCtl(arguments)
-                  .forEach(flag -> bytes.add(ByteString.copyFromUtf8(flag)));
+              settings.flags().forEach(flag -> bytes.add(ByteString.copyFromUtf8(flag)));
               bytes.addAll(ProcessHost.bytesOf(arguments));
             },
             host);
 
     return refused != 0
         ? refused
-        : Ctl.run(bytes, host, new CtlBackups(settings::credentialsFor, settings::clusterFor));
+        : Ctl.run(
+            bytes,
+            host,
+            new CtlBackups(settings.access()::credentialsFor, settings.access()::clusterFor));
   }
 }

@@ -11,6 +11,8 @@ final class ClientRemedies {
   static String text(ClientRemedy remedy) {
     return switch (remedy) {
       case NAME_ENDPOINTS -> "--endpoints";
+      case LOGIN -> "--user and --password-file";
+      case PASSWORD -> "--password-file, or set LODESTONE_PASSWORD";
       case DESTINATION_LOGIN -> "--to-user and --to-password-file";
       case PROXY_ADDRESS -> "that of 'lodestone proxy --listen-addr'";
       case PROXY_ADMIN_TOKEN -> "--admin-token-file";

@@ -3,7 +3,10 @@ package io.lodestone.cli.inspect;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
@@ -67,7 +70,7 @@ import picocli.CommandLine.Spec;
       "  lodestone inspect keys requests --endpoints 10.0.0.1:2379 --watch-time 30s",
       "  lodestone inspect backup requests --endpoints 10.0.0.1:2379 --repository s3://backups/prod"
     })
-public final class InspectCommand implements Callable<Integer> {
+public final class InspectCommand implements Callable<Integer>, AccessOptions {
   private static final List<String> OF_CLUSTERS =
       List.of("health", "alarms", "consistency", "leases");
 
@@ -276,5 +279,23 @@ public final class InspectCommand implements Callable<Integer> {
     } catch (LodestoneException | IOException e) {
       findings.add(names.get(0), InspectionFinding.unseen("repository", e));
     }
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    boolean plain =
+        command.commandLine().getParseResult().matchedOptions().stream()
+            .allMatch(option -> option.longestName().equals("--output"));
+    return plain ? AccessRequest.RepositoryNeed.PREFERRED : AccessRequest.RepositoryNeed.OPTIONAL;
+  }
+
+  @Override
+  public boolean namesTarget() {
+    return repository.isPresent();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    repository = access.repository(repository);
   }
 }

@@ -1,6 +1,9 @@
 package io.lodestone.cli.inspect;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
@@ -49,7 +52,7 @@ import picocli.CommandLine.Spec;
       "  lodestone reclaim --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
       "  lodestone reclaim --endpoints 10.0.0.1:2379 --above 70 --yes --output json"
     })
-public final class ReclaimCommand implements Callable<Integer> {
+public final class ReclaimCommand implements Callable<Integer>, AccessOptions {
   @Spec private CommandSpec command;
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
@@ -212,5 +215,20 @@ public final class ReclaimCommand implements Callable<Integer> {
 
   private PrintWriter err() {
     return command.commandLine().getErr();
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    return AccessRequest.RepositoryNeed.OPTIONAL;
+  }
+
+  @Override
+  public boolean namesTarget() {
+    return repository.isPresent();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    repository = access.repository(repository);
   }
 }

@@ -3,6 +3,7 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,6 +44,11 @@ final class DestinationOptions {
 
   ClientOptions toClientOptions(ClusterOptions source) throws IOException {
     return login.applyTo(
-        source.toClientOptions("--to-endpoints", endpoints, caFile, certificateFile, keyFile));
+        source
+            .choice()
+            .toClientOptions(
+                "--to-endpoints",
+                endpoints,
+                ClusterAccess.Tls.of(caFile, certificateFile, keyFile)));
   }
 }

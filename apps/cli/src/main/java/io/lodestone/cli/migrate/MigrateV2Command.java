@@ -8,6 +8,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.migrate.v2.V2Mapping;
@@ -104,7 +105,10 @@ public final class MigrateV2Command implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ClientOptions source =
-        destination.toClientOptions("--from", members, caFile, certificateFile, keyFile);
+        destination
+            .choice()
+            .toClientOptions(
+                "--from", members, ClusterAccess.Tls.of(caFile, certificateFile, keyFile));
     List<URI> urls =
         source.endpoints().stream().map(member -> URI.create(member.toString())).toList();
     // A complete URL has never taken the destination's files.

@@ -1,6 +1,7 @@
 package io.lodestone.cli.option;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ClientEnvironment;
@@ -13,7 +14,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The option {@code --keyset}: the keys that encrypt the contents of a repository. */
-public final class KeysetOption {
+public final class KeysetOption implements AccessOptions {
   private static final String VARIABLE = "LODESTONE_KEYSET";
 
   @Option(
@@ -75,5 +76,10 @@ public final class KeysetOption {
     } catch (LodestoneException e) {
       throw new LodestoneException(VARIABLE + ": " + e.getMessage(), e.hint(), e);
     }
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    address = access.keyset(address);
   }
 }

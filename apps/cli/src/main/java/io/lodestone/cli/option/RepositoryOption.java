@@ -1,6 +1,8 @@
 package io.lodestone.cli.option;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.cli.process.Program;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Repository;
@@ -15,17 +17,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The option {@code --repository}, for commands that cannot do without a repository. */
-public final class RepositoryOption {
+public final class RepositoryOption implements AccessOptions {
   public static final String HELP =
       "where backups are stored: file:/path, s3://bucket/prefix?endpoint=URL&region=NAME&path-style=true, minio://host:port/bucket/prefix?tls=false, or azure://container/prefix?account=NAME; add cacert=FILE for a private CA; credentials are read from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from AZURE_STORAGE_KEY";
 
   @Option(
       names = "--repository",
-      required = true,
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description = HELP)
-  private String uri;
+  private Optional<String> given = Optional.empty();
+
+  private String uri = "";
 
   @Mixin private final KeysetOption keyset = new KeysetOption();
 
@@ -62,5 +65,22 @@ public final class RepositoryOption {
 
   public Repository openForBackup() throws IOException {
     return opener().openForBackup();
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    return given.isPresent()
+        ? AccessRequest.RepositoryNeed.OPTIONAL
+        : AccessRequest.RepositoryNeed.REQUIRED;
+  }
+
+  @Override
+  public boolean namesTarget() {
+    return given.isPresent();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    uri = CommandAccess.requireRepository(command, access, given);
   }
 }

@@ -1,5 +1,7 @@
 package io.lodestone.cli.option;
 
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.cli.process.Program;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -16,17 +18,18 @@ import picocli.CommandLine.Spec;
 
 /** The option {@code --repository} of commands that only read, and so also take a snapshot. */
 @NullMarked
-public final class RepositoryOrSnapshotOption {
+public final class RepositoryOrSnapshotOption implements AccessOptions {
   public static final String HELP =
       RepositoryOption.HELP
           + "; or a snapshot, which may be compressed (gzip, bzip2, zstd), in a zip or tar archive, or encrypted with age";
 
   @Option(
       names = "--repository",
-      required = true,
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description = HELP)
+  private Optional<String> given = Optional.empty();
+
   private String address = "";
 
   @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
@@ -70,5 +73,22 @@ public final class RepositoryOrSnapshotOption {
 
   private Optional<ObjectStoreCredentials> credentials() {
     return Program.of(command).credentialsFor(address);
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    return given.isPresent()
+        ? AccessRequest.RepositoryNeed.OPTIONAL
+        : AccessRequest.RepositoryNeed.REQUIRED;
+  }
+
+  @Override
+  public boolean namesTarget() {
+    return given.isPresent();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    address = CommandAccess.requireRepository(command, access, given);
   }
 }

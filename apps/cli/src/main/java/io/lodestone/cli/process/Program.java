@@ -1,6 +1,6 @@
 package io.lodestone.cli.process;
 
-import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -23,18 +23,22 @@ public interface Program {
   /** Returns where the settings of this machine's clusters are looked for. */
   SettingsLocation settingsLocation();
 
-  /** Returns the settings that the command has used. */
-  Optional<NamedCluster> usedSettings();
+  /** Returns what completes the options of the running command. */
+  AccessResolver access();
 
   /**
    * Returns the credentials of the settings that the command has used, if they are for this
    * address.
    */
-  Optional<ObjectStoreCredentials> credentialsFor(String address);
+  default Optional<ObjectStoreCredentials> credentialsFor(String address) {
+    return access().credentialsFor(address);
+  }
 
   /**
    * Returns the cluster of the settings that the command has used, if its backups go to this
    * address.
    */
-  Optional<ConfiguredCluster> clusterFor(String address);
+  default Optional<ConfiguredCluster> clusterFor(String address) {
+    return access().clusterFor(address);
+  }
 }

@@ -1,16 +1,24 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.cli.option.ClusterChoice;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.RemoteProgramOptions;
 import io.lodestone.cli.option.UsageErrors;
+import io.lodestone.cli.process.Program;
+import io.lodestone.client.ClusterAccess;
+import io.lodestone.client.ClusterLogin;
+import io.lodestone.client.Credentials;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.UnreachableHostsException;
 import io.lodestone.restore.recover.MemberLogin;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.settings.InvalidConfigException;
-import io.lodestone.tls.ReloadingSecret;
+import io.lodestone.tls.SecretSource;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,14 +26,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options for which machines and members {@code recover} works on, and how it reaches them. */
 final class MachineOptions {
-  private static final String PASSWORD_VARIABLE = "LODESTONE_PASSWORD";
 
+  @UsedBy({RecoverMode.RECOVER, RecoverMode.UNDO})
   @Option(
       names = "--hosts",
       split = ",",
@@ -38,6 +48,7 @@ final class MachineOptions {
 
   @Mixin private final RemoteProgramOptions remote = new RemoteProgramOptions();
 
+  @UsedBy({RecoverMode.RECOVER, RecoverMode.UNDO, RecoverMode.REJOIN})
   @Option(
       names = "--map",
       split = ",",
@@ -47,6 +58,13 @@ final class MachineOptions {
           "a host name or IP address that has changed; settings are rewritten, and certificates are issued from the kept CA")
   private List<String> map = List.of();
 
+  @UsedBy({
+    RecoverMode.RECOVER,
+    RecoverMode.UNDO,
+    RecoverMode.REJOIN,
+    RecoverMode.REHEARSE,
+    RecoverMode.STATEFUL_SET
+  })
   @Option(
       names = "--no-agent",
       description =
@@ -59,6 +77,7 @@ final class MachineOptions {
       description = "which member, if a machine has several")
   private Optional<String> installation = Optional.empty();
 
+  @UsedBy({RecoverMode.RECOVER, RecoverMode.UNDO})
   @Option(
       names = "--initial-cluster",
       split = ",",
@@ -68,6 +87,13 @@ final class MachineOptions {
           "the members of the recovered cluster; default: those of the machines and the backup")
   private List<String> members = List.of();
 
+  @UsedBy({
+    RecoverMode.RECOVER,
+    RecoverMode.UNDO,
+    RecoverMode.REJOIN,
+    RecoverMode.REHEARSE,
+    RecoverMode.STATEFUL_SET
+  })
   @Option(
       names = "--quorum-timeout",
       paramLabel = "TIME",
@@ -79,8 +105,7 @@ final class MachineOptions {
       paramLabel = "NAME",
       description =
           "a user with the root role, for the final verification; the password is read"
-              + " from --password-file or "
-              + PASSWORD_VARIABLE)
+              + " from --password-file or LODESTONE_PASSWORD; default: the login in the agent's settings")
   private Optional<String> user = Optional.empty();
 
   @Option(
@@ -100,8 +125,18 @@ final class MachineOptions {
   @Option(names = "--key", paramLabel = "FILE", description = "its private key")
   private Optional<Path> key = Optional.empty();
 
-  Recovery applyTo(Recovery recovery, CommandSpec command)
+  @UsedBy({RecoverMode.RECOVER, RecoverMode.UNDO, RecoverMode.REJOIN, RecoverMode.REHEARSE})
+  @Option(
+      names = "--replace-files",
+      description =
+          "also replace the certificates and settings that differ from the kept ones; copies are saved")
+  private boolean replaceFiles;
+
+  Recovery applyTo(Recovery recovery, CommandSpec command, Consumer<String> warnings)
       throws IOException, InterruptedException {
+    if (replaceFiles) {
+      recovery.replacingFiles();
+    }
     recovery.mappingHosts(UsageErrors.in("--map", () -> HostMap.parse(map)));
     if (noAgent) {
       recovery.withoutAgents();
@@ -111,7 +146,9 @@ final class MachineOptions {
     if (!members.isEmpty()) {
       recovery.withMembers(InitialCluster.parse(String.join(",", members)).members());
     }
-    return recovery.withLogin(login()).onHosts(remoteCommands(command));
+    return recovery
+        .withLogin(login(Program.of(command).access(), warnings))
+        .onHosts(remoteCommands(command));
   }
 
   /** Tries all machines, so that a failure can name those that are left. */
@@ -144,26 +181,38 @@ final class MachineOptions {
     return installation;
   }
 
-  MemberLogin login() {
+  /**
+   * Completes the options from the selected settings. Each machine adds those that it has itself.
+   */
+  MemberLogin login(AccessResolver access, Consumer<String> warnings) {
     if (certificate.isPresent() != key.isPresent()) {
       throw new InvalidConfigException(
           "--cert and --key must be used together", "pass both or neither");
     }
-    return new MemberLogin(
-        user,
-        user.isEmpty() ? "" : password(),
-        certificate.map(file -> file.toAbsolutePath().toString()),
-        key.map(file -> file.toAbsolutePath().toString()));
+    ClusterLogin login =
+        ClusterChoice.withPasswordVariable(
+            new ClusterLogin(user, "--user", passwordFile.map(SecretSource.InFile::new)),
+            access.environment());
+    ClusterAccess given =
+        ClusterAccess.NONE
+            .withLogin(login)
+            .withTls(ClusterAccess.Tls.of(Optional.empty(), certificate, key));
+    return MemberLogin.of(given.or(saved(access, warnings)), access.environment());
   }
 
-  private String password() {
-    return passwordFile
-        .map(file -> ReloadingSecret.inFile(file).value())
-        .or(() -> Optional.ofNullable(System.getenv(PASSWORD_VARIABLE)))
-        .orElseThrow(
-            () ->
-                new InvalidConfigException(
-                    "--user needs a password",
-                    "pass --password-file, or set " + PASSWORD_VARIABLE));
+  /** A saved login that cannot be read must not stop a recovery. */
+  private ClusterAccess saved(AccessResolver access, Consumer<String> warnings) {
+    try {
+      ClusterAccess saved = access.named(ClusterAccess.NONE);
+      Optional<Credentials> unused = saved.login().toCredentials(access.environment());
+      boolean hasCertificate =
+          hosts.isEmpty()
+              && Stream.of(saved.tls().certificateFile(), saved.tls().keyFile())
+                  .allMatch(file -> file.filter(Files::isReadable).isPresent());
+      return hasCertificate ? saved : saved.withTls(ClusterAccess.Tls.NONE);
+    } catch (LodestoneException e) {
+      warnings.accept("continuing without the saved login: " + e.getMessage() + " " + e.hint());
+      return ClusterAccess.NONE;
+    }
   }
 }

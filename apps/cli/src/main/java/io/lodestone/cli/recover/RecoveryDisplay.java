@@ -450,8 +450,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     show(rows);
   }
 
-  void nextSteps(
-      RecoveryOverview overview, List<RecoveredMember> members, List<String> withoutAgent) {
+  void warnOfUnverified(List<RecoveredMember> members) {
     for (RecoveredMember member : members) {
       member
           .proof()
@@ -463,6 +462,11 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                           + " has a quorum, but could not be verified: "
                           + proof.remark()));
     }
+  }
+
+  void nextSteps(
+      RecoveryOverview overview, List<RecoveredMember> members, List<String> withoutAgent) {
+    warnOfUnverified(members);
     if (!toRestart.isEmpty()) {
       err.println(
           KeyText.visible(

@@ -1,9 +1,11 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.restore.drill.Rehearsal;
@@ -15,10 +17,13 @@ import java.time.Clock;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
-/** The options of {@code recover --rehearse}, and its report. */
+/** Implements {@code recover --rehearse}, with its options. */
 final class RehearsalOptions {
+  @UsedBy({RecoverMode.REHEARSE})
   @Option(
       names = "--rehearse",
       description =
@@ -31,6 +36,7 @@ final class RehearsalOptions {
       description = "the etcd for a rehearsal; default: the one on the PATH")
   private Optional<Path> etcd = Optional.empty();
 
+  @UsedBy({RecoverMode.REHEARSE})
   @Option(
       names = "--apiserver-binary",
       paramLabel = "FILE",
@@ -41,7 +47,22 @@ final class RehearsalOptions {
     return requested;
   }
 
-  int run(
+  int run(SourceOptions source, CommandSpec command, OutputOption output)
+      throws IOException, InterruptedException {
+    String address =
+        source
+            .repository()
+            .orElseThrow(
+                () ->
+                    new ParameterException(command.commandLine(), "--rehearse needs --repository"));
+    etcd = etcd.or(() -> Program.of(command).access().cluster().flatMap(NamedCluster::etcdBinary));
+    try (Repository repository = source.openRepository(address)) {
+      return run(
+          repository, source.lineage(), source.scratch(), command.commandLine().getErr(), output);
+    }
+  }
+
+  private int run(
       Repository repository,
       Optional<String> lineage,
       Path scratch,

@@ -50,18 +50,7 @@ record RepairBeforeStart(
 
   @Override
   public MemberLogin login() {
-    MemberLogin given = machines.login();
-    return Program.of(command)
-        .usedSettings()
-        .filter(any -> given.equals(MemberLogin.NONE))
-        .map(
-            cluster ->
-                new MemberLogin(
-                    cluster.source("user"),
-                    cluster.password().orElse(""),
-                    cluster.source("cert"),
-                    cluster.source("key")))
-        .orElse(given);
+    return machines.login(Program.of(command).access(), this::warning);
   }
 
   @Override
@@ -112,7 +101,7 @@ record RepairBeforeStart(
 
   /** A failure to report must not keep etcd from starting. */
   private void report(Reporting reporting) {
-    Optional<NamedCluster> cluster = Program.of(command).usedSettings();
+    Optional<NamedCluster> cluster = Program.of(command).access().cluster();
     try {
       if (cluster.isPresent()) {
         reporting.to(

@@ -1,5 +1,8 @@
 package io.lodestone.cli.replica;
 
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
@@ -64,7 +67,7 @@ import picocli.CommandLine.Unmatched;
       "  lodestone replica status --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379",
       "  lodestone replica verify --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379"
     })
-public final class ReplicaCommand implements Callable<Integer> {
+public final class ReplicaCommand implements Callable<Integer>, AccessOptions {
 
   private static final List<String> OF_PEERS =
       List.of("--listen-peer-urls", "--initial-advertise-peer-urls");
@@ -173,7 +176,7 @@ public final class ReplicaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (follow || delay.isPresent() || at.isPresent()) {
+    if (isStandby()) {
       return runStandby();
     }
     if (lineage.isPresent()) {
@@ -281,5 +284,19 @@ public final class ReplicaCommand implements Callable<Integer> {
         default -> throw new TypeConversionException("'" + text + "' is neither watch nor raft");
       };
     }
+  }
+
+  private boolean isStandby() {
+    return follow || delay.isPresent() || at.isPresent();
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    return isStandby() ? AccessRequest.RepositoryNeed.OPTIONAL : AccessRequest.RepositoryNeed.NONE;
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    fromRepository = access.repository(fromRepository);
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.cli.replica;
 
 import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.EtcdConnection;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +38,11 @@ final class ReplicaOption {
   /** Connects to the replica, with the TLS settings and the user of its cluster. */
   EtcdConnection connect(ClusterOptions cluster) throws IOException {
     return EtcdConnection.open(
-        cluster.toClientOptions("--replica", List.of(endpoint), caFile, certificateFile, keyFile));
+        cluster
+            .choice()
+            .toClientOptions(
+                "--replica",
+                List.of(endpoint),
+                ClusterAccess.Tls.of(caFile, certificateFile, keyFile)));
   }
 }

@@ -107,7 +107,7 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
     if (bumpRevision < 0) {
       throw misuse("--bump-revision must not turn time back: give a number from 0 on");
     }
-    if (!force && !command.commandLine().getParseResult().hasMatchedOption("--endpoints")) {
+    if (!force && !source.choice().namesEndpoints()) {
       throw misuse(
           "name the source with --endpoints, to prove that it no longer answers; or --force");
     }

@@ -1,6 +1,9 @@
 package io.lodestone.cli.restore;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.RepositoryPointOptions;
@@ -49,7 +52,7 @@ import picocli.CommandLine.Spec;
       "  lodestone restore drill --repository s3://backups/prod --etcd-binary /usr/bin/etcd",
       "  lodestone restore drill --repository s3://backups/prod --compare-source --endpoints 10.0.0.1:2379"
     })
-public final class RestoreDrillCommand implements Callable<Integer> {
+public final class RestoreDrillCommand implements Callable<Integer>, AccessOptions {
   @Spec private CommandSpec command;
   @Mixin private final RepositoryPointOptions point = new RepositoryPointOptions();
 
@@ -150,5 +153,10 @@ public final class RestoreDrillCommand implements Callable<Integer> {
       return "has compacted past this revision";
     }
     return answer.agrees() ? "agrees" : "differs: " + answer.hash().orElseThrow();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    etcdBinary = etcdBinary.or(() -> access.cluster().flatMap(NamedCluster::etcdBinary));
   }
 }

@@ -3,6 +3,9 @@ package io.lodestone.cli.restore;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.ShellWords;
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -54,7 +57,7 @@ import picocli.CommandLine.Spec;
       "  lodestone restore salvage /mnt/m1 /mnt/m2 last-night.zip --output-file saved.db",
       "  lodestone restore salvage /var/lib/etcd --repository s3://backups/prod --output-file saved.db"
     })
-public final class RestoreSalvageCommand implements Callable<Integer> {
+public final class RestoreSalvageCommand implements Callable<Integer>, AccessOptions {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -164,5 +167,20 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
         .println(
             "next:  lodestone recover --from-snapshot-file "
                 + KeyText.visible(ShellWords.quote(outputFile.toString())));
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    return AccessRequest.RepositoryNeed.OPTIONAL;
+  }
+
+  @Override
+  public boolean namesTarget() {
+    return repository.isPresent();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    repository = access.repository(repository);
   }
 }

@@ -1,5 +1,8 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -20,11 +23,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /** The options for what to restore: the kind of source, and the revision or time in its history. */
-public final class RestoreSourceOptions {
+public final class RestoreSourceOptions implements AccessOptions {
   @Option(
       names = "--repository",
       paramLabel = "URI",
@@ -204,5 +208,27 @@ public final class RestoreSourceOptions {
         RestoreSource.memberDirectory(directory).spillingTo(archives.unpackDirectory());
     StoppedMember withLog = walDirectory.map(member::withWalDirectory).orElse(member);
     return includeUncommitted ? withLog.includingUncommitted() : withLog;
+  }
+
+  @Override
+  public AccessRequest.RepositoryNeed repositoryNeed() {
+    if (Stream.of(
+            snapshotFile, memberDirectory, walDirectory, storeDirectory, replicaDirectory, gardener)
+        .anyMatch(Optional::isPresent)) {
+      return AccessRequest.RepositoryNeed.NONE;
+    }
+    return repository.isPresent()
+        ? AccessRequest.RepositoryNeed.OPTIONAL
+        : AccessRequest.RepositoryNeed.REQUIRED;
+  }
+
+  @Override
+  public boolean namesTarget() {
+    return repository.isPresent();
+  }
+
+  @Override
+  public void complete(AccessResolver access) {
+    repository = access.repository(repository);
   }
 }

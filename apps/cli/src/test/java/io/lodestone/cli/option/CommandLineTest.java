@@ -318,8 +318,10 @@ final class CommandLineTest {
   }
 
   private static Credentials login(String... options) {
-    return CommandLine.populateCommand(new LoginOptions(), options)
-        .credentials(EtcdctlVariables.NONE)
+    return CommandLine.populateCommand(new ClusterOptions(), options)
+        .given()
+        .login()
+        .toCredentials(Map.of())
         .orElseThrow();
   }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,7 @@ final class EtcdctlVariablesTest {
     CommandLine line = new CommandLine(options);
     Converters.register(line, new PrintWriter(Writer.nullWriter()));
     line.parseArgs(arguments);
-    return options.toClientOptions(new EtcdctlVariables(environment));
+    return new ClusterChoice(options.given(), Optional.empty(), environment).toClientOptions();
   }
 
   @Test

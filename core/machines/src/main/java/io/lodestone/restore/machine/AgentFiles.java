@@ -1,6 +1,8 @@
 package io.lodestone.restore.machine;
 
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.settings.AgentSettings;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,20 @@ public final class AgentFiles {
   public static boolean includes(String path) {
     return Path.of(path).normalize().startsWith("/etc/lodestone")
         || path.endsWith(RepairUnit.DROP_IN);
+  }
+
+  /** Returns the clusters in the machine's settings; none if it has no usable settings. */
+  public static List<AgentSettings.Cluster> clustersOn(Machine machine) throws IOException {
+    return clustersIn(Path.of(SETTINGS), machine.text(SETTINGS).orElse(""));
+  }
+
+  /** Returns the clusters in the text of settings; none if it is not usable. */
+  public static List<AgentSettings.Cluster> clustersIn(Path file, String text) {
+    try {
+      return new AgentSettings(file, text).clusters();
+    } catch (InvalidConfigException e) {
+      return List.of(); // The agent and the commands that need the settings report their mistakes.
+    }
   }
 
   public static Optional<KeptFile> settingsIn(List<KeptFile> files) {

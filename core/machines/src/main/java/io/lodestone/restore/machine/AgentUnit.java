@@ -2,6 +2,7 @@ package io.lodestone.restore.machine;
 
 import com.google.common.io.Resources;
 import io.lodestone.restore.root.RootFiles;
+import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -102,11 +103,8 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
     if (members.stream().noneMatch(MemberDescription::observed)) {
       return false;
     }
-    YamlNode clusters = YamlNode.read(settings).get("clusters");
-    return clusters.names().stream()
-        .map(
-            name ->
-                new EtcdSettings(clusters.get(name).get("source").flagValues()).list("endpoints"))
+    return AgentSettings.read(settings).clusters().stream()
+        .map(AgentSettings.Cluster::endpoints)
         .map(urls -> members.stream().filter(member -> member.hasAnyUrl(urls)).toList())
         .anyMatch(own -> own.isEmpty() || own.stream().anyMatch(MemberDescription::observed));
   }

@@ -2,6 +2,7 @@ package io.lodestone.restore.machine;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,18 +69,14 @@ public final class KeptRepair {
   }
 
   static String clusterOf(Machine machine, MemberDescription member) throws IOException {
-    YamlNode clusters =
-        FileReferences.parse(AgentFiles.SETTINGS, machine.text(AgentFiles.SETTINGS).orElse(""))
-            .get("clusters");
+    List<AgentSettings.Cluster> clusters = AgentFiles.clustersOn(machine);
     List<String> names =
-        clusters.names().stream()
+        clusters.stream()
             .filter(
-                name ->
-                    clusters.names().size() == 1
-                        || ClusterAddresses.of(
-                                new EtcdSettings(clusters.get(name).get("source").flagValues())
-                                    .list("endpoints"))
-                            .includes(member))
+                cluster ->
+                    clusters.size() == 1
+                        || ClusterAddresses.of(cluster.endpoints()).includes(member))
+            .map(AgentSettings.Cluster::name)
             .toList();
     if (names.size() != 1) {
       throw new LodestoneException(

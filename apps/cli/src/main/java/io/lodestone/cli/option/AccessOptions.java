@@ -1,0 +1,29 @@
+package io.lodestone.cli.option;
+
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A command or a group of options that takes values from the settings. {@link CommandAccess} asks
+ * all of a command's what they need, and then lets each complete itself.
+ */
+@NullMarked
+public interface AccessOptions {
+  default AccessRequest.RepositoryNeed repositoryNeed() {
+    return AccessRequest.RepositoryNeed.NONE;
+  }
+
+  /** Whether these options name endpoints or a repository. */
+  default boolean namesTarget() {
+    return false;
+  }
+
+  /** Whether the command goes on if the settings cannot be read. */
+  default boolean worksWithoutSettings() {
+    return false;
+  }
+
+  /** Takes the values that were not given. */
+  void complete(AccessResolver access);
+}

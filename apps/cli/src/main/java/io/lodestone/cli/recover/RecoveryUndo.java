@@ -1,0 +1,66 @@
+package io.lodestone.cli.recover;
+
+import io.lodestone.cli.output.Report;
+import io.lodestone.restore.recover.RecoveredMember;
+import io.lodestone.restore.recover.Recovery;
+import io.lodestone.restore.recover.RecoveryPlan;
+import io.lodestone.restore.recover.UndoOverview;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code recover --undo}, which also cancels a rejoin that was interrupted. */
+final class RecoveryUndo implements RecoverySession.Work {
+  @Override
+  public void run(RecoverySession session) throws IOException, InterruptedException {
+    Recovery recovery = session.recovery();
+    RecoveryDisplay display = session.display();
+
+    if (recovery.hasInterruptedRejoin()) {
+      cancelRejoin(session);
+      return;
+    }
+    UndoOverview undo = recovery.planUndo();
+    RecoveryPlan plan = undo.undone();
+    display.undoPlan(undo);
+    undo.replacement().map(recovery::controlPlaneAdvice).ifPresent(display::advise);
+    if (session.dryRun()) {
+      session
+          .output()
+          .print(
+              withRevision(RecoveryReports.of(plan, plan.point()), undo)
+                  .omitFromText("restoredRevision"));
+      return;
+    }
+    session.confirm();
+    List<RecoveredMember> members = recovery.undo();
+    if (session.output().isTable()) {
+      Report report = new Report().fact("undone", true);
+      members.forEach(
+          one ->
+              report.row(
+                  "members", "host", one.host(), "member", one.member(), "aside", one.aside()));
+      session.output().print(report);
+    } else {
+      Report report =
+          withRevision(RecoveryReports.of(plan, plan.point()), undo).fact("undone", true);
+      session.output().print(RecoveryReports.withMembers(report, members));
+    }
+    display.warnOfUnverified(members);
+    display.afterUndo(undo);
+  }
+
+  private static Report withRevision(Report report, UndoOverview undo) {
+    undo.replacement().ifPresent(raised -> report.fact("continuesAt", raised.plan().newRevision()));
+    return report.fact("revisionFalls", undo.whyRevisionFalls().isPresent());
+  }
+
+  private static void cancelRejoin(RecoverySession session)
+      throws IOException, InterruptedException {
+    session.display().cancelPlan();
+    if (!session.dryRun()) {
+      session.confirm();
+      session.recovery().cancelRejoin();
+    }
+    session.output().print(new Report().fact("undone", !session.dryRun()));
+  }
+}

@@ -1,0 +1,88 @@
+package io.lodestone.restore.settings;
+
+import io.lodestone.client.ClusterAccess;
+import io.lodestone.repository.RepositoryReference;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.SettingsErrors;
+import io.lodestone.settings.SettingsGroup;
+import io.lodestone.settings.YamlFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The clusters in an agent's settings. Each section is read when it is asked for, and fails only
+ * for mistakes of its own. So a broken schedule cannot block a restore. Immutable.
+ *
+ * @param file is named in messages
+ * @param text its content, which may come from a backup's kept files
+ */
+public record AgentSettings(Path file, String text) {
+  /** Fails with a hint if the file cannot be read. */
+  public static AgentSettings read(Path file) {
+    return new AgentSettings(file, new YamlFile(file).text());
+  }
+
+  /** Returns at least one cluster, or fails with a hint. */
+  public List<Cluster> clusters() {
+    return read(
+        root -> {
+          List<String> names = root.group("clusters").names();
+          if (names.isEmpty()) {
+            root.mistake(
+                "clusters", "no cluster is configured", "add at least one under 'clusters'");
+          }
+          return names.stream().map(name -> new Cluster(this, name)).toList();
+        });
+  }
+
+  /**
+   * Returns one cluster. Never guesses between several.
+   *
+   * @param wanted its name; empty if the file has only one
+   */
+  public Cluster cluster(Optional<String> wanted) {
+    List<String> names = clusters().stream().map(Cluster::name).toList();
+    if (wanted.map(one -> !names.contains(one)).orElse(names.size() > 1)) {
+      throw new InvalidConfigException(
+          file + wanted.map(one -> " has no cluster " + one).orElse(" has several clusters"),
+          "choose one of " + String.join(", ", names));
+    }
+    return new Cluster(this, wanted.orElse(names.get(0)));
+  }
+
+  private <T> T read(Function<SettingsGroup, T> reader) {
+    SettingsErrors mistakes = new SettingsErrors(file);
+    T value = reader.apply(SettingsGroup.of(new YamlFile(file), text, mistakes));
+    mistakes.check();
+    return value;
+  }
+
+  @Override
+  public String toString() {
+    return file.toString();
+  }
+
+  /** One cluster of the settings, with their defaults. Its methods read no secrets. */
+  public record Cluster(AgentSettings settings, String name) {
+    /** Returns the endpoints as they are written. Mistakes in the other settings do not matter. */
+    public List<String> endpoints() {
+      return read(group -> group.group("source").list("endpoints", Function.identity()));
+    }
+
+    public ClusterAccess source() {
+      return read(group -> ClusterAccess.read(group.group("source")));
+    }
+
+    public RepositoryReference repository() {
+      return read(group -> RepositoryReference.read(group, "repository")).orElseThrow();
+    }
+
+    /** Reads other settings of the cluster. Fails with the mistakes that the reader has found. */
+    public <T> T read(Function<SettingsGroup, T> reader) {
+      return settings.read(
+          root -> reader.apply(root.group("clusters").group(name, root.group("defaults"))));
+    }
+  }
+}
