@@ -2,6 +2,8 @@ package io.lodestone.backup.config;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.state.SeenEntries;
+import io.lodestone.repository.state.StateFolder;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.ListenAddress;
@@ -109,13 +111,23 @@ public final class AgentConfigFile {
     return new SecretReader(environment).find(section, name);
   }
 
+  /**
+   * Where the agent of this file remembers what it has seen stored; empty if it has no such place.
+   */
+  public Optional<SeenEntries> seenEntries() {
+    return stateFolder().lasting(path).map(SeenEntries::in);
+  }
+
+  private StateFolder stateFolder() {
+    return new StateFolder(Path.of("/"), environment);
+  }
+
   private AgentConfig config(SettingsGroup root, List<ClusterSettings> clusters) {
     AgentConfig config =
         new AgentConfig(
             root.text("agent-id").orElseGet(AgentConfigFile::ownName),
             root.value("listen", ListenAddress::parse),
-            new StateFolder(Path.of("/"), environment)
-                .choose(path, root.value("spool-directory", FilePaths::parse)),
+            stateFolder().choose(path, root.value("spool-directory", FilePaths::parse)),
             clusters);
     boolean unused = root.has("console"); // a known name, whose content is not the agent's
     root.checkNames();

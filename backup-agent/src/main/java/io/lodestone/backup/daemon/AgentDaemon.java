@@ -244,6 +244,7 @@ public final class AgentDaemon implements AutoCloseable {
             plan,
             WriterIdentity.here(config.agentId()),
             follow,
+            file.seenEntries(),
             metrics.add(plan.name()),
             schedules,
             clock,

@@ -31,6 +31,7 @@ import io.lodestone.repository.WriterSilence;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
@@ -84,6 +85,7 @@ final class ClusterWorker {
   private final ClusterTaskQueue tasks;
   private final ScheduledInspections inspections;
   private final Notifier notifier;
+  private final RollbackWatcher rollbacks;
   private final Thread thread;
   private final Optional<MoveWatcher> move;
   private final RetrySupervisor supervisor = new RetrySupervisor(LONGEST_PAUSE);
@@ -99,7 +101,7 @@ final class ClusterWorker {
       ClusterMetrics metrics,
       Schedules schedules,
       Clock clock) {
-    this(plan, holder, follow, metrics, schedules, clock, worker -> {});
+    this(plan, holder, follow, Optional.empty(), metrics, schedules, clock, worker -> {});
   }
 
   /**
@@ -109,6 +111,7 @@ final class ClusterWorker {
       ClusterSettings plan,
       WriterIdentity holder,
       FollowOptions follow,
+      Optional<SeenEntries> seen,
       ClusterMetrics metrics,
       Schedules schedules,
       Clock clock,
@@ -136,6 +139,13 @@ final class ClusterWorker {
             () -> current.ifPresent(Backup::requestMemberComparison));
     this.notifier =
         new Notifier(plan.notifications(), plan.name(), holder.agentId(), metrics, clock);
+    this.rollbacks =
+        new RollbackWatcher(
+            plan,
+            seen,
+            door,
+            text -> notifier.notice("rolled_back", text, Optional.empty()),
+            clock);
     this.move =
         plan.movesTo().map(other -> new MoveWatcher(plan, door, clock, () -> moved.replace(this)));
     this.thread = Threads.daemon("agent-" + plan.name(), this::run);
@@ -206,10 +216,12 @@ final class ClusterWorker {
     try (notifier;
         tasks;
         inspections;
+        rollbacks;
         DiskMonitor disks = new DiskMonitor(plan, follow.spoolDirectory(), metrics);
         RepairDelivery repairs = new RepairDelivery(plan, door, clock)) {
       disks.start();
       repairs.start();
+      rollbacks.start();
       while (!isStopped()) {
         supervisor.run(RetrySupervisor.Restarts.ALL, this::takePart, this::reportRestart);
       }
@@ -273,6 +285,7 @@ final class ClusterWorker {
     try (ObjectStore store = door.openForLog()) {
       resumeBacklog(store);
       Repository repository = door.repositoryIn(store);
+      rollbacks.check(repository);
       takePart(repository, members.resolve(repository));
     }
   }
@@ -323,10 +336,10 @@ final class ClusterWorker {
                 "agent-" + plan.name() + "-lease",
                 () -> current.ifPresent(Backup::requestWriterCheck))) {
 
+      long history = Lineage.history(connection.clusterId(), plan.prefix());
       Optional<TakeoverTimeout> takeover =
-          awaitTurn(lease, repository, new StandbyCheck(plan, connection, repository));
+          awaitTurn(lease, repository, history, new StandbyCheck(plan, connection, repository));
       if (takeover.isPresent()) {
-        long history = Lineage.history(connection.clusterId(), plan.prefix());
         reportFreshStart(repository, history);
         avoidNamesOfTheCopy(repository, history);
         try {
@@ -381,13 +394,16 @@ final class ClusterWorker {
    * worker was stopped before.
    */
   private Optional<TakeoverTimeout> awaitTurn(
-      AgentLease lease, Repository repository, StandbyCheck standby)
+      AgentLease lease, Repository repository, long history, StandbyCheck standby)
       throws IOException, InterruptedException {
     TakeoverTimeout takeover = TakeoverTimeout.WHEN_SILENT;
     while (!isStopped()) {
       switch (lease.tryAcquire()) {
         case GRANTED -> {
           lease.keepAlive();
+          if (takeover.equals(TakeoverTimeout.FORCED)) {
+            rollbacks.check(repository); // The check before the wait may be days old.
+          }
           return Optional.of(takeover);
         }
         case REFUSED -> {
@@ -405,6 +421,7 @@ final class ClusterWorker {
           }
           takeover = TakeoverTimeout.FORCED;
           metrics.standby("another agent has the lease");
+          rollbacks.waiting(history);
           backlog.orElseThrow().discardIfOvertaken(repository);
           supervisor.progressed();
           supervisor.pause(LEASE_POLL);
@@ -461,6 +478,7 @@ final class ClusterWorker {
         }
         waitingFor = e.holder().toString();
         metrics.standby(waitingFor);
+        rollbacks.waiting(Lineage.history(connection.clusterId(), plan.prefix()));
         backlog.orElseThrow().discardIfOvertaken(repository);
         supervisor.pause(ASK_EVERY);
       } catch (FencedException e) {
@@ -496,6 +514,7 @@ final class ClusterWorker {
     /** The lineage, while it has no base and so nothing for the tasks to do. */
     private Optional<Lineage> withoutBase = Optional.empty();
 
+    private Optional<Lineage> written = Optional.empty();
     private Optional<DeletionAlarm> alarm = Optional.empty();
     private final ScheduledExecutorService memberPolls =
         Executors.newSingleThreadScheduledExecutor(
@@ -516,6 +535,8 @@ final class ClusterWorker {
     public void writing(Lineage lineage, long revision) {
       lease.keepAlive();
       metrics.writing(lineage, revision);
+      written = Optional.of(lineage);
+      rollbacks.stoppedWaiting();
       Backup backup = current.orElseThrow();
       PeriodicTasks.withFixedDelay(memberPolls, MEMBER_POLL, () -> followMembers(backup));
       if (alarm.isEmpty()) {
@@ -564,6 +585,7 @@ final class ClusterWorker {
     @Override
     public void base(long revision) {
       metrics.base(revision);
+      rollbacks.storedBase();
     }
 
     @Override
@@ -625,6 +647,7 @@ final class ClusterWorker {
     @Override
     public void diverged(Lineage lineage) {
       metrics.diverged(lineage);
+      written = Optional.of(lineage);
       alarm.ifPresent(one -> one.diverged(lineage));
     }
 
@@ -656,6 +679,7 @@ final class ClusterWorker {
         LOG.atInfo().addKeyValue("cluster", plan.name()).log("the repository takes writes again");
         lease.keepAlive();
       }
+      written.ifPresent(lineage -> rollbacks.stored(repository, lineage, revision, at));
       metrics.durable(revision, at, waitingBytes);
       alarm.ifPresent(one -> one.durable(revision, at, waitingBytes));
       withoutBase.ifPresent(this::keepSchedules);

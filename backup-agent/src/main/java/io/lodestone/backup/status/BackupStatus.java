@@ -16,11 +16,13 @@ import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.state.SeenEntries;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,8 +37,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * A cluster's backup at a glance. It is read from the repository alone, so it needs no agent, and
- * the cluster only if the repository does not know it by its name and endpoints. Immutable.
+ * A cluster's backup at a glance. It is read from the repository and this machine, so it needs no
+ * agent, and the cluster only if the repository does not know it by its name and endpoints.
+ * Immutable.
  *
  * @param oldest the oldest point that can be restored
  * @param bytesPerDay what the lineage has gained since that point, on average; empty in its first
@@ -125,9 +128,16 @@ public record BackupStatus(
 
   /** Audits the lineage to which a cluster's backups go now. */
   public static BackupStatus of(NamedCluster cluster, Clock clock) throws IOException {
+    return of(cluster, SeenEntries.here(), clock);
+  }
+
+  /** The same, for a machine that has seen these entries stored. */
+  public static BackupStatus of(NamedCluster cluster, SeenEntries memory, Clock clock)
+      throws IOException {
     try (ObjectStore store = cluster.repository().open()) {
+      Optional<SeenEntry> seen = memory.find(store.location(), Optional.of(cluster.name()));
       Repository repository = open(store, cluster);
-      return of(repository, lineageOf(cluster, repository, clock), cluster, clock);
+      return of(repository, lineageOf(cluster, repository, clock), seen, cluster, clock);
     }
   }
 
@@ -179,7 +189,11 @@ public record BackupStatus(
   }
 
   private static BackupStatus of(
-      Repository repository, Lineage lineage, NamedCluster cluster, Clock clock)
+      Repository repository,
+      Lineage lineage,
+      Optional<SeenEntry> seen,
+      NamedCluster cluster,
+      Clock clock)
       throws IOException {
     Duration longestDelay = cluster.longestDelay();
     // The time that a long audit takes is no delay of the backup.
@@ -189,6 +203,15 @@ public record BackupStatus(
     Instant now = clock.instant();
     List<Remark> problems = new ArrayList<>();
     List<Remark> warnings = new ArrayList<>();
+    if (seen.isPresent()) {
+      repository
+          .rollbackCheck(clock)
+          .find(seen.get())
+          .ifPresent(
+              found ->
+                  problems.add(
+                      new Remark(found.text(), found.hint(), List.of(RepositoryRemedy.ACCEPT))));
+    }
     for (BackupVerdict.Finding finding : verdict.findings()) {
       (finding.kind().isProblem() ? problems : warnings)
           .add(new Remark(finding.text(), finding.hint(), finding.remedies()));

@@ -263,6 +263,13 @@ public final class Repository implements AutoCloseable {
         this, storage.origins(), warnings, clock, Optional.empty(), OptionalLong.empty(), cluster);
   }
 
+  /** Tells whether the backup still has what a machine has seen stored. */
+  public RollbackCheck rollbackCheck(Clock clock) {
+    return new RollbackCheck(
+        lineage -> copies.mirror(log(lineage), damage, warnings),
+        warningTo(repeated -> {}).resolver(clock));
+  }
+
   /** Records and reads which cluster has taken the place of which. */
   public Successions successions() {
     return new Successions(this, storage.origins());

@@ -484,7 +484,7 @@ public final class Recovery implements AutoCloseable {
 
   private RecoveryHosts hosts() throws IOException, InterruptedException {
     if (connected.isEmpty()) {
-      RecoveryHosts hosts = new RecoveryHosts(environment(), temporary);
+      RecoveryHosts hosts = new RecoveryHosts(environment(), machine, temporary);
       connected = Optional.of(hosts);
       if (remoteCommands.isEmpty()) {
         hosts.addLocal(machine);

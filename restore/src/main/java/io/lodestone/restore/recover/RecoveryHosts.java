@@ -59,6 +59,7 @@ final class RecoveryHosts implements AutoCloseable {
   }
 
   private final Environment environment;
+  private final Machine coordinator;
   private final Path temporary;
   private final Closer closer = Closer.create();
   private final List<Host> all = new ArrayList<>();
@@ -68,12 +69,18 @@ final class RecoveryHosts implements AutoCloseable {
   /**
    * @param temporary where snapshots wait on their way to other machines
    */
-  RecoveryHosts(Environment environment, Path temporary) {
+  RecoveryHosts(Environment environment, Machine coordinator, Path temporary) {
+    this.coordinator = coordinator;
     this.environment = environment;
     this.temporary = temporary;
   }
 
   /** Takes the machine that this program runs on, and closes it at the end. */
+  /** The machine that runs the command, which need not be one of the hosts. */
+  Machine coordinator() {
+    return coordinator;
+  }
+
   void addLocal(Machine machine) throws IOException, InterruptedException {
     LocalHost host = LocalHost.open(machine, environment);
     closer.<Closeable>register(host::close);

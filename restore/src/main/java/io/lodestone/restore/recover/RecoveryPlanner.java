@@ -245,6 +245,9 @@ final class RecoveryPlanner {
     if (surveyor.undoes().isEmpty()) {
       source.laterLineages(point).ifPresent(listener::lineageReplaced);
     }
+    source
+        .rollbackSeenBy(hosts.coordinator())
+        .ifPresent(rollback -> listener.warning(rollback.text() + "; " + rollback.hintForPlan()));
     if (source.omitsV2Keys(point)) {
       listener.warning(V2Note.NOT_RESTORED);
     }

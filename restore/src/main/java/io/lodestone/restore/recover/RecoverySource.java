@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RecoveryMoment;
@@ -13,6 +14,7 @@ import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.machine.DeletedNodes;
 import io.lodestone.restore.machine.EtcdTopology;
+import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -144,6 +146,11 @@ public abstract class RecoverySource implements AutoCloseable {
   /** Whether the cluster of a point is recorded to have had v2 keys, which no backup contains. */
   boolean omitsV2Keys(RecoveryPlan.Point point) throws IOException {
     return false;
+  }
+
+  /** Empty unless the source is a backup that lacks what this machine has seen stored. */
+  Optional<BackupRollback> rollbackSeenBy(Machine machine) throws IOException {
+    return Optional.empty();
   }
 
   /** Returns a warning if the backup continues in later lineages than that of a point. */

@@ -2,10 +2,12 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.SeenEntry;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.Volumes;
@@ -39,6 +41,7 @@ final class RepairBackup implements AutoCloseable {
   private Optional<RepositoryRecoverySource> opened = Optional.empty();
   private Optional<Newest> newest = Optional.empty();
   private Optional<LodestoneException> failure = Optional.empty();
+  private Optional<SeenEntry> seen = Optional.empty();
   private boolean read;
 
   RepairBackup(StartupRepair.Access access, Machine machine, RecoveryListener listener) {
@@ -100,8 +103,19 @@ final class RepairBackup implements AutoCloseable {
     if (!source().hasBackup()) {
       return Optional.empty();
     }
+    seen = source().entrySeenBy(machine);
     RecoverySource.Offer offer = source().offer(RecoveryTarget.NEWEST);
     return Optional.of(new Newest(offer, source().members(offer.point()).members()));
+  }
+
+  /** Empty unless the newest point lacks what this machine has seen stored. */
+  Optional<BackupRollback> rollback() throws IOException, InterruptedException {
+    Optional<Newest> found = newest();
+    return found.isPresent() && seen.isPresent()
+        ? source()
+            .rollbackCheck()
+            .findAt(seen.get(), found.get().lineage(), found.get().point().revision())
+        : Optional.empty();
   }
 
   /** An outage journal that the repository has not taken. */

@@ -6,6 +6,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.client.HostLookup;
+import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.Lineage;
@@ -18,6 +19,8 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.RollbackCheck;
+import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.V2Note;
 import io.lodestone.repository.WriterSettings;
@@ -32,6 +35,7 @@ import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.ChangeTimes;
 import io.lodestone.restore.RecordedMembers;
@@ -39,6 +43,7 @@ import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.DeletedNodes;
+import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
@@ -191,6 +196,21 @@ final class RepositoryRecoverySource extends RecoverySource {
   @Override
   boolean omitsV2Keys(RecoveryPlan.Point point) throws IOException {
     return V2Note.read(repository().source(lineageOf(point)).notes()).hasKeys();
+  }
+
+  Optional<SeenEntry> entrySeenBy(Machine machine) throws IOException {
+    return SeenEntries.on(machine.root(), System.getenv())
+        .find(repository().location(), location.cluster().flatMap(ConfiguredCluster::name));
+  }
+
+  RollbackCheck rollbackCheck() throws IOException {
+    return repository().rollbackCheck(clock);
+  }
+
+  @Override
+  Optional<BackupRollback> rollbackSeenBy(Machine machine) throws IOException {
+    Optional<SeenEntry> seen = entrySeenBy(machine);
+    return seen.isPresent() ? rollbackCheck().find(seen.get()) : Optional.empty();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.etcdfile.replay.V2Data;
 import io.lodestone.etcdfile.salvage.NonKeyState;
 import io.lodestone.etcdfile.salvage.SalvageReport;
+import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberList;
@@ -238,7 +239,24 @@ record StartupRestore(RepairFindings found, RecoveryListener listener) {
     }
   }
 
+  /** A salvage may replace such a backup if it has at least as much, and needs no users from it. */
+  private void requireNoRollback(Choice choice) throws IOException, InterruptedException {
+    Optional<BackupRollback> rollback = found.backup().rollback();
+    if (rollback.isEmpty()) {
+      return;
+    }
+    boolean independent =
+        choice.data().point().lineage().isEmpty()
+            && choice.data().point().revision() >= rollback.get().missing().revision()
+            && choice.files().orElseThrow().nonKeyState().origin() != NonKeyState.Origin.BACKUP;
+    if (!independent) {
+      throw rollback.get().refusal();
+    }
+    listener.warning(rollback.get().text() + "; using the salvaged files");
+  }
+
   private void restore(Choice choice) throws IOException, InterruptedException {
+    requireNoRollback(choice);
     requireSameRootPassword(choice);
     RepairSite site = found.site();
     RecoveryPlan plan = plan(choice);

@@ -10,10 +10,12 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.archive.SnapshotImport;
 import io.lodestone.restore.machine.AgentFiles;
@@ -126,6 +128,35 @@ final class RecoveryTest {
     try (Recovery recovery = fromBackup()) {
       recovery.undo();
     }
+  }
+
+  @Test
+  void warnsOfRollbackAndRecoversWhatIsLeft() throws Exception {
+    try (Repository backup = openBackup()) {
+      SeenEntries.in(machine.resolve("/var/lib/lodestone"))
+          .save(
+              new SeenEntry(
+                  backup.location(), "default", backup.lineages().get(0), 3, Instant.now(), true));
+    }
+    systemctl("stop");
+    List<String> warnings = new ArrayList<>();
+
+    run(
+        fromBackup()
+            .reportingTo(
+                new RecoveryListener() {
+                  @Override
+                  public void warning(String text) {
+                    warnings.add(text);
+                  }
+                }));
+
+    assertThat(warnings)
+        .filteredOn(text -> text.contains("rolled back"))
+        .singleElement()
+        .asString()
+        .contains("revision 3", "recover from a copy");
+    awaitKeys("early");
   }
 
   private interface Event {

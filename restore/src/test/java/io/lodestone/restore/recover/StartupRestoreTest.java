@@ -13,9 +13,11 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.Successions;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.FreePorts;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,6 +84,53 @@ final class StartupRestoreTest {
     cluster.stop(0);
     assertThat(cluster.start(0).detail()).contains("quick check");
     assertThat(cluster.read(0).getHeader().getRevision()).isEqualTo(62);
+  }
+
+  /** Remembers a later entry than the backup has, as an agent does before a rollback. */
+  private SeenEntry rememberRevision(long revision) throws Exception {
+    try (Repository backup = Repository.open(ObjectStores.open(cluster.repository.toString()))) {
+      SeenEntry seen =
+          new SeenEntry(
+              backup.location(),
+              "default",
+              backup.lineages().get(0),
+              revision,
+              Instant.now(),
+              false);
+      SeenEntries.in(cluster.machine(0).resolve("/var/lib/lodestone")).save(seen);
+      return seen;
+    }
+  }
+
+  @Test
+  void refusesRolledBackBackupUntilItIsAccepted() throws Exception {
+    prepare("3.5");
+    SeenEntry seen = rememberRevision(61);
+    cluster.wipe(0);
+
+    assertRefused("rolled back or has lost its end: this machine saw it store revision 61");
+    assertThat(cluster.data(0).resolve("member")).doesNotExist();
+
+    SeenEntries.on(cluster.machine(0).root(), Map.of()).forget(seen);
+    assertRestored(40, "revision 41 of the backup");
+  }
+
+  @Test
+  void usesSalvageThatHasWhatRolledBackBackupLacks() throws Exception {
+    prepare("3.5");
+    SeenEntry unused = rememberRevision(61);
+    RepairedCluster.zero(cluster.database(0), 0, 8192);
+
+    assertRestored(60, "revision 61 of the salvaged files");
+  }
+
+  @Test
+  void refusesSalvageThatLacksItToo() throws Exception {
+    prepare("3.5");
+    SeenEntry unused = rememberRevision(62);
+    RepairedCluster.zero(cluster.database(0), 0, 8192);
+
+    assertRefused("rolled back");
   }
 
   @Test

@@ -5,12 +5,18 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.state.SeenEntries;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +32,7 @@ import picocli.CommandLine.Mixin;
           + " without asking.",
       "Also accepts a known difference between the backup and a snapshot, and revisions"
           + " that were read from a diverged member.",
+      "If this machine has noticed a rollback of the backup, accepts the older state.",
       "If several lineages of the cluster may be in use, records that it is the one of --lineage.",
       "Deletes nothing: you can still restore the earlier lineage by time or with" + " --lineage."
     },
@@ -53,8 +60,25 @@ public final class BackupAcceptCommand implements Callable<Integer> {
       for (Lineage other : replaced) {
         report.row("accepted", "kind", "succession", "accepted", "it replaces lineage " + other);
       }
+      acceptRollback(opened)
+          .ifPresent(
+              found -> report.row("accepted", "kind", "rolled_back", "accepted", found.text()));
       output.print(report);
       return ExitCodes.DONE;
     }
+  }
+
+  private Optional<BackupRollback> acceptRollback(Repository opened) throws IOException {
+    SeenEntries memory = SeenEntries.here();
+    Optional<SeenEntry> seen =
+        memory.find(opened.location(), repository.cluster().flatMap(ConfiguredCluster::name));
+    Optional<BackupRollback> found =
+        seen.isPresent()
+            ? opened.rollbackCheck(Clock.systemUTC()).find(seen.get())
+            : Optional.empty();
+    if (found.isPresent()) {
+      memory.forget(found.get().missing());
+    }
+    return found;
   }
 }

@@ -4,9 +4,12 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.state.SeenEntries;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
@@ -54,6 +57,7 @@ public final class BackupDropCommand implements Callable<Integer> {
       Report report = describe(opened.describe(chosen));
       if (confirmed) {
         report.fact("objectsDeleted", opened.drop(chosen, clock));
+        forget(opened, chosen);
       }
       output.print(report.fact("dropped", confirmed));
       if (!confirmed) {
@@ -71,5 +75,15 @@ public final class BackupDropCommand implements Callable<Integer> {
     report.fact("objects", dropped.objects()).fact("size", new Report.Size(dropped.storedBytes()));
     dropped.ranges().forEach(range -> BackupDescribeCommand.addRestorable(report, range));
     return report;
+  }
+
+  /** The loss of a lineage that a person has dropped is no rollback. */
+  private void forget(Repository opened, Lineage dropped) throws IOException {
+    SeenEntries memory = SeenEntries.here();
+    Optional<SeenEntry> seen =
+        memory.find(opened.location(), repository.cluster().flatMap(ConfiguredCluster::name));
+    if (seen.isPresent() && seen.get().lineage().equals(dropped)) {
+      memory.forget(seen.get());
+    }
   }
 }

@@ -1,4 +1,4 @@
-package io.lodestone.backup.config;
+package io.lodestone.repository.state;
 
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,19 +23,21 @@ import org.slf4j.LoggerFactory;
  *
  * @param root where the machine's {@code /} is seen
  */
-@NullMarked
-record StateFolder(Path root, Map<String, String> environment) {
+public record StateFolder(Path root, Map<String, String> environment) {
   private static final Logger LOG = LoggerFactory.getLogger(StateFolder.class);
+
+  private static final String USUAL = "var/lib/lodestone";
+  private static final String SPARE = "var/lib/lodestone-agent";
 
   /** Earlier builds wrote this into all settings, so it does not count as a choice. */
   private static final Path FORMER_DEFAULT = Path.of("/var/tmp");
 
   /**
-   * Returns the folder for an agent with these settings.
+   * Returns the spool directory of an agent with these settings.
    *
    * @param named their {@code spool-directory}
    */
-  Path choose(Path settings, Optional<Path> named) {
+  public Path choose(Path settings, Optional<Path> named) {
     return named
         .filter(folder -> !folder.equals(FORMER_DEFAULT))
         .or(() -> lasting(settings))
@@ -44,13 +45,15 @@ record StateFolder(Path root, Map<String, String> environment) {
         .orElse(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  private Optional<Path> lasting(Path settings) {
+  /**
+   * The folder for state that commands must find, whatever the settings say; empty if none fits.
+   */
+  public Optional<Path> lasting(Path settings) {
     try {
-      if (!isTemporary(settings)) {
-        for (Path folder : candidates()) {
-          if (isOwn(folder) && !holdsMemberData(folder)) {
-            return Optional.of(folder);
-          }
+      for (Path folder :
+          isTemporary(settings) ? variable("STATE_DIRECTORY").stream().toList() : candidates()) {
+        if (isOwn(folder) && !holdsMemberData(folder)) {
+          return Optional.of(folder);
         }
       }
     } catch (IOException e) {
@@ -59,9 +62,21 @@ record StateFolder(Path root, Map<String, String> environment) {
     return Optional.empty();
   }
 
+  /** The existing folders of this user, and those of the machine that one user controls. */
+  List<Path> toRead() throws IOException {
+    List<Path> folders = new ArrayList<>();
+    for (Path folder : candidates()) {
+      boolean ofMachine = folder.equals(root.resolve(USUAL)) || folder.equals(root.resolve(SPARE));
+      if (Files.isDirectory(folder) && (ofMachine ? !isShared(folder) : isOwn(folder))) {
+        folders.add(folder);
+      }
+    }
+    return folders;
+  }
+
   private List<Path> candidates() {
-    Path usual = root.resolve("var/lib/lodestone");
-    Path spare = root.resolve("var/lib/lodestone-agent");
+    Path usual = root.resolve(USUAL);
+    Path spare = root.resolve(SPARE);
     List<Path> folders = new ArrayList<>();
     variable("STATE_DIRECTORY").ifPresent(folders::add);
     // Once the spare folder has state, it stays in use when the usual one becomes free.
