@@ -17,6 +17,7 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.Successions;
+import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ObjectStore;
@@ -26,6 +27,8 @@ import io.lodestone.repository.objects.ReadCountingStore;
 import io.lodestone.restore.archive.NotARepositoryException;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.keys.KeyRestoreRules;
+import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -121,6 +124,33 @@ public final class BackupRepository extends RestoreSource {
   public BackupPoint locate(RecoveryTarget point, Consumer<String> warnings) throws IOException {
     try (Repository repository = open(openStore(), warnings)) {
       return locate(repository, point);
+    }
+  }
+
+  /**
+   * Like {@link #locate}, for a restore of keys, which may take them from before their deletion.
+   * Another process restores them with {@link PartialRestore#asLocated}.
+   */
+  public BackupPoint locateKeys(
+      KeySelection selection,
+      KeyRestoreRules rules,
+      RecoveryTarget point,
+      Consumer<String> warnings)
+      throws IOException {
+    DeletedKeys keys =
+        new DeletedKeys(selection, rules.deleteExtra(), point, Optional.empty(), Long.MAX_VALUE);
+    try (Repository repository = open(openStore(), warnings)) {
+      Repository view = repository.forReport();
+      Optional<StateBeforeDeletion> found =
+          keys.mayApply()
+              ? atPoint(() -> keys.find(view, lineage, temporaryDirectory()))
+              : Optional.empty();
+      if (found.isEmpty()) {
+        return locate(view, point);
+      }
+      try (StateBeforeDeletion state = found.get()) {
+        return new BackupPoint(state.lineage(), state.revision(), view.tail(state.lineage()));
+      }
     }
   }
 
@@ -261,6 +291,43 @@ public final class BackupRepository extends RestoreSource {
       return new OpenedSource(stream, listener, new Opened(repository, view, found, bytes, cache));
     } catch (IOException | RuntimeException e) {
       repository.close();
+      throw e;
+    }
+  }
+
+  @Override
+  Optional<OpenedSource> openBeforeDeletion(DeletedKeys keys, RestoreListener listener, Path spool)
+      throws IOException {
+    Repository repository;
+    try {
+      repository = open(openStore(), listener::warning);
+    } catch (NotARepositoryException e) {
+      return Optional.empty(); // A snapshot has no log.
+    }
+    Optional<StateBeforeDeletion> found = Optional.empty();
+    try {
+      Repository view = repository.forReport();
+      found = atPoint(() -> keys.find(view, lineage, spool));
+      if (found.isEmpty()) {
+        repository.close();
+        return Optional.empty();
+      }
+      StateBeforeDeletion state = found.get();
+      BackupPoint point =
+          new BackupPoint(state.lineage(), state.revision(), view.tail(state.lineage()));
+      RevisionStream stream =
+          view.source(state.lineage())
+              .at(state.revision())
+              .readingAhead(objectsAhead)
+              .openAtBase(Reason.INITIAL);
+      Opened owner = new Opened(repository, view, point, () -> {}, Optional.empty());
+      return Optional.of(new OpenedSource(state.applyTo(stream), listener, owner));
+    } catch (IOException | RuntimeException e) {
+      try (repository) {
+        if (found.isPresent()) {
+          found.get().close();
+        }
+      }
       throw e;
     }
   }

@@ -3,6 +3,8 @@ package io.lodestone.restore;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.deletions.DeletionChoice;
 import io.lodestone.restore.keys.KeyRestore;
 import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
@@ -13,6 +15,7 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.files.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -20,7 +23,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A {@link Restore} of selected keys into a running cluster. Each write succeeds only if its key is
  * unchanged since it was compared. After a failure or an interrupt, the keys that were written
- * stay, and another run writes the rest. Immutable.
+ * stay, and another run writes the rest.
+ *
+ * <p>A point before a deletion means the deletion of the selected keys. Without a point, a key or
+ * prefix that the newest state lacks comes back as it was before its deletion. Immutable.
  */
 @NullMarked
 public final class PartialRestore {
@@ -29,6 +35,7 @@ public final class PartialRestore {
   private final Cluster cluster;
   private final KeyRestoreRules rules;
   private final Path spoolDirectory;
+  private final Request request;
 
   /** Provides a connection for the duration of some work. */
   @FunctionalInterface
@@ -41,13 +48,17 @@ public final class PartialRestore {
     PartialRestoreResult on(EtcdConnection connection) throws IOException, InterruptedException;
   }
 
+  /** The fields of {@link DeletedKeys} that a caller can set. */
+  private record Request(RecoveryTarget asked, Optional<DeletionChoice> choice, long upTo) {}
+
   PartialRestore(Restore restore, KeySelection selection, Cluster cluster) {
     this(
         restore,
         selection,
         cluster,
         KeyRestoreRules.MISSING_ONLY,
-        RestoreSource.temporaryDirectory());
+        RestoreSource.temporaryDirectory(),
+        new Request(restore.point(), Optional.empty(), Long.MAX_VALUE));
   }
 
   private PartialRestore(
@@ -55,12 +66,14 @@ public final class PartialRestore {
       KeySelection selection,
       Cluster cluster,
       KeyRestoreRules rules,
-      Path spoolDirectory) {
+      Path spoolDirectory,
+      Request request) {
     this.restore = restore;
     this.selection = selection;
     this.cluster = cluster;
     this.rules = rules;
     this.spoolDirectory = spoolDirectory;
+    this.request = request;
   }
 
   static Cluster connectingTo(ClientOptions options) {
@@ -74,12 +87,31 @@ public final class PartialRestore {
 
   /** Sets what may be changed. By default, only missing keys are created. */
   public PartialRestore withRules(KeyRestoreRules chosen) {
-    return new PartialRestore(restore, selection, cluster, chosen, spoolDirectory);
+    return new PartialRestore(restore, selection, cluster, chosen, spoolDirectory, request);
   }
 
   /** Keeps the selected keys below this folder meanwhile, instead of the temporary directory. */
   public PartialRestore spoolingTo(Path folder) {
-    return new PartialRestore(restore, selection, cluster, rules, folder);
+    return new PartialRestore(restore, selection, cluster, rules, folder, request);
+  }
+
+  /** Undoes the deletion that began right after this revision, whatever the restore's point. */
+  public PartialRestore undoingDeletionAfter(long revision) {
+    Request undo =
+        new Request(request.asked, Optional.of(DeletionChoice.after(revision)), Long.MAX_VALUE);
+    return new PartialRestore(restore, selection, cluster, rules, spoolDirectory, undo);
+  }
+
+  /**
+   * Restores what {@link BackupRepository#locateKeys} has found, however the backup has grown
+   * since. The restore's point must be the revision that it returned.
+   *
+   * @param asked the point that it was given
+   * @param end the revision at which the backup ended then
+   */
+  public PartialRestore asLocated(RecoveryTarget asked, long end) {
+    Request located = new Request(asked, Optional.empty(), end);
+    return new PartialRestore(restore, selection, cluster, rules, spoolDirectory, located);
   }
 
   /** Returns the result that {@link #run} would have now, and changes nothing. */
@@ -116,17 +148,40 @@ public final class PartialRestore {
       EtcdConnection connection, Path work, Function<KeyRestore, KeyRestoreReport> step)
       throws IOException, InterruptedException {
     RestoreListener listener = restore.listener();
-    try (SelectedKeys selected = select(work.resolve("selected"))) {
+    OpenedSource opened = open(work);
+    Optional<BackupPoint> point = opened.point();
+    try (SelectedKeys selected = select(opened, work.resolve("selected"))) {
+      if (restore.point().revision().isEmpty() && restore.point().time().isEmpty()) {
+        point
+            .flatMap(BackupPoint::tail)
+            .flatMap(tail -> tail.describeLag(Instant.now()))
+            .ifPresent(listener::warning);
+      }
       selected.requireAll(rules.deleteExtra());
       listener.keysCompared(0);
       KeyRestore keys =
           new KeyRestore(selected, connection, rules, listener::keyDiffers, listener::keysCompared);
-      return new PartialRestoreResult(selected.revision(), selected.at(), step.apply(keys));
+      // Keys that changed during their deletion have later revisions than the point.
+      long revision = point.map(BackupPoint::revision).orElse(Long.MAX_VALUE);
+      return new PartialRestoreResult(
+          Math.min(revision, selected.revision()), selected.at(), step.apply(keys));
     }
   }
 
-  private SelectedKeys select(Path directory) throws IOException, InterruptedException {
-    try (OpenedSource opened = restore.open(Optional.empty());
+  private OpenedSource open(Path work) throws IOException, InterruptedException {
+    DeletedKeys keys =
+        new DeletedKeys(
+            selection, rules.deleteExtra(), request.asked, request.choice, request.upTo);
+    Optional<OpenedSource> deleted =
+        keys.mayApply()
+            ? restore.source().openBeforeDeletion(keys, restore.listener(), work)
+            : Optional.empty();
+    return deleted.isPresent() ? deleted.get() : restore.open(Optional.empty());
+  }
+
+  private SelectedKeys select(OpenedSource opened, Path directory)
+      throws IOException, InterruptedException {
+    try (opened;
         RevisionStream source =
             rules.grantLeases() ? opened.withLeases(restore.leaseRules()) : opened) {
       restore.listener().opened(opened.point());

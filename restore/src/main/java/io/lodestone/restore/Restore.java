@@ -262,6 +262,10 @@ public final class Restore {
     return new Restore(other, point, listener, leaseRules);
   }
 
+  RecoveryTarget point() {
+    return point;
+  }
+
   RestoreSource source() {
     return source;
   }

@@ -137,4 +137,10 @@ public abstract class RestoreSource {
   static Path temporaryDirectory() {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
+
+  /** Opens selected keys as they were before their deletion; empty if that does not apply. */
+  Optional<OpenedSource> openBeforeDeletion(DeletedKeys keys, RestoreListener listener, Path spool)
+      throws IOException {
+    return Optional.empty();
+  }
 }

@@ -20,7 +20,7 @@ final class CommandSynonyms {
           entry("backup list", List.of("list", "snapshots", "backup ls")),
           entry("backup expire", List.of("prune", "forget", "backup prune", "backup forget")),
           entry("backup verify", List.of("verify", "backup check")),
-          entry("restore", List.of("backup restore")),
+          entry("restore", List.of("backup restore", "undelete", "undo")),
           entry("restore drill", List.of("drill", "backup test", "backup drill")),
           entry("restore salvage", List.of("salvage", "repair")),
           entry("reclaim", List.of("defrag", "compact", "alarm")),

@@ -55,6 +55,12 @@ final class UsageErrorMessages implements IParameterExceptionHandler {
         return Hints.of(known);
       }
     }
+    if (name.equals("lodestone restore")
+        && misuse instanceof UnmatchedArgumentException unmatched
+        && !unmatched.isUnknownOption()) {
+      return "for Kubernetes objects, run 'lodestone restore objects TYPE/NAME'; for keys,"
+          + " 'lodestone restore keys KEY'";
+    }
     return "run '" + name + " --help' for options and examples";
   }
 

@@ -190,7 +190,7 @@ final class BadDayTest {
     }
 
     assertThat(restore().succeeded().json().path("rows").asLong()).isEqualTo(4);
-    assertThat(run("backup get later").succeeded().err()).isEmpty();
+    assertThat(run("backup get later").succeeded().errBesidesLag()).isEmpty();
     assertThat(describe().path("fine").asBoolean()).isTrue();
 
     assertThat(run("backup drop --lineage " + emptyLineage).succeeded().err())

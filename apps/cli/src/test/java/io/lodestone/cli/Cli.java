@@ -30,6 +30,11 @@ public final class Cli {
       return new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(out).readAll();
     }
 
+    /** Standard error without the warning of an old backup, which depends on the test's speed. */
+    String errBesidesLag() {
+      return err.replaceAll("warning: the backup ends at revision .*\n", "");
+    }
+
     /** Fails unless the exit code is 0. */
     Outcome succeeded() {
       assertThat(exitCode).as("%s%s", err, out).isZero();

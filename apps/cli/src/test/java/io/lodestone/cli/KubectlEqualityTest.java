@@ -71,7 +71,7 @@ final class KubectlEqualityTest {
             cluster.run(
                 "backup get --show-secrets --at " + kubectl.revision + " " + kubectl.arguments,
                 BackedUpKubernetes.ENCRYPTION);
-        assertThat(ours.err()).as(kubectl.arguments).isEmpty();
+        assertThat(ours.errBesidesLag()).as(kubectl.arguments).isEmpty();
         assertThat(Files.writeString(folder.resolve("ours"), ours.out()))
             .as(kubectl.arguments)
             .usingCharset(UTF_8)

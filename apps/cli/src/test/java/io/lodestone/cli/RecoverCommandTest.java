@@ -293,6 +293,7 @@ final class RecoverCommandTest {
     }
     awaitKeys(KEYS);
     backUp();
-    assertThat(Cli.run("backup", "get", "/app/1", repository()).succeeded().err()).isEmpty();
+    assertThat(Cli.run("backup", "get", "/app/1", repository()).succeeded().errBesidesLag())
+        .isEmpty();
   }
 }

@@ -13,12 +13,15 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.DeclineTracker;
+import io.lodestone.repository.deletions.Deletion;
+import io.lodestone.repository.deletions.DeletionFinder;
 import io.lodestone.repository.deletions.DeletionJudge;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.deletions.MassDeletion;
 import io.lodestone.repository.deletions.ObservedTimes;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,8 +36,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices a mass deletion in the changes that a backup captures, marks the revision before it, and
- * tells people how to bring the keys back. The backup's thread only counts; the rest happens on a
- * thread of the alarm. Thread-safe.
+ * tells people how to bring the keys back. That revision comes from the stored log, as it does for
+ * a restore. The backup's thread only counts; the rest happens on a thread of the alarm.
+ * Thread-safe.
  */
 public final class DeletionAlarm implements AgentListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionAlarm.class);
@@ -45,6 +49,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
   private final Repository repository;
   private final Notifier notifier;
   private final Clock clock;
+  private final Path spool;
   private final ObservedTimes times = new ObservedTimes();
   private final DeclineTracker tracker;
   private final DeletionJudge judge;
@@ -57,7 +62,10 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
 
   private Optional<Lineage> hasRule = Optional.empty();
 
-  private record Found(MassDeletion deletion, Lineage lineage, Instant at) {}
+  /**
+   * @param told whether people know of it already, since the repository was slow
+   */
+  private record Found(MassDeletion deletion, Lineage lineage, Instant at, boolean told) {}
 
   /**
    * Starts to look. The caller keeps the cluster and the repository open until it is closed.
@@ -76,6 +84,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     this.repository = repository;
     this.notifier = notifier;
     this.clock = clock;
+    this.spool = Path.of(System.getProperty("java.io.tmpdir"));
     this.tracker = new DeclineTracker(policy.rule(), times);
     this.judge =
         new DeletionJudge(
@@ -127,7 +136,8 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
       judge
           .examine(tracker, clock.instant())
           .ifPresent(
-              found -> unmarked.add(new Found(found, lineage.orElseThrow(), clock.instant())));
+              found ->
+                  unmarked.add(new Found(found, lineage.orElseThrow(), clock.instant(), false)));
     } catch (RuntimeException e) {
       if (!thread.isShutdown()) {
         LOG.atWarn()
@@ -136,9 +146,9 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
             .log("cannot examine deletions now");
       }
     }
-    List<Found> ready = unmarked.stream().filter(this::isReady).toList();
-    unmarked.removeAll(ready);
-    ready.forEach(this::report);
+    List<Found> waiting = List.copyOf(unmarked);
+    unmarked.clear();
+    waiting.forEach(found -> report(found).ifPresent(unmarked::add));
     recordRule();
   }
 
@@ -157,16 +167,48 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     }
   }
 
-  /** People are told even if the repository is slow. */
-  private boolean isReady(Found found) {
-    return found.deletion().before() <= durable
-        || found.at().plus(DeclineTracker.PAUSE).isBefore(clock.instant());
+  /**
+   * Returns the deletion if it must wait for the repository. People are told even if that is slow.
+   */
+  private Optional<Found> report(Found found) {
+    boolean mayBeStored =
+        found.deletion().revision() <= durable || !lineage.equals(Optional.of(found.lineage()));
+    Optional<Deletion> start = mayBeStored ? findStart(found) : Optional.empty();
+    if (start.isPresent()) {
+      tell(found, mark(found, start.get()), start);
+      return Optional.empty();
+    }
+    if (found.at().plus(DeclineTracker.PAUSE).isAfter(clock.instant())) {
+      return Optional.of(found);
+    }
+    tell(found, "the backup does not show yet where the deletion began", start);
+    return Optional.of(new Found(found.deletion(), found.lineage(), found.at(), true))
+        .filter(later -> !mayBeStored);
   }
 
-  private void report(Found found) {
-    MassDeletion deletion = found.deletion();
-    String text = deletion.describe() + "; " + mark(found);
-    String command = deletion.command(name, found.lineage());
+  private Optional<Deletion> findStart(Found found) {
+    try {
+      return new DeletionFinder(repository, found.lineage(), spool)
+          .startOf(found.deletion(), policy.rule());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException e) {
+      LOG.atWarn()
+          .addKeyValue("cluster", name)
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("cannot find where a deletion began");
+    }
+    return Optional.empty();
+  }
+
+  private void tell(Found found, String point, Optional<Deletion> start) {
+    if (found.told()) {
+      return;
+    }
+    List<String> parts = new ArrayList<>(List.of(found.deletion().describe(), point));
+    start.ifPresent(known -> parts.addAll(known.doubts()));
+    String text = String.join("; ", parts);
+    String command = found.deletion().command(name, found.lineage(), start);
     LOG.atWarn()
         .addKeyValue("cluster", name)
         .addKeyValue("deletion", text)
@@ -175,8 +217,8 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     notifier.notice("mass_deletion", text, Optional.of(command));
   }
 
-  private String mark(Found found) {
-    long revision = found.deletion().before();
+  private String mark(Found found, Deletion start) {
+    long revision = start.before();
     Instant until = found.at().plus(policy.keep()).truncatedTo(ChronoUnit.SECONDS);
     try {
       repository.markUntil(found.lineage(), revision, until, clock);
@@ -185,7 +227,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
           LOG::warn,
           () ->
               new DeletionReports(repository, found.lineage())
-                  .add(found.deletion().toIncident(found.at())));
+                  .add(found.deletion().toIncident(start)));
       return "revision " + revision + ", from before the deletion, is kept until " + until;
     } catch (IOException | RuntimeException e) {
       return "revision "

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -83,7 +84,6 @@ final class MassDeletionsTest {
     }
     assertThat(found).isEmpty();
 
-    long intact = revision;
     put(0, List.of("/registry/namespaces/team1")); // the mark of its deletion
     pass(Duration.ofSeconds(5));
     present("/registry/").stream()
@@ -91,27 +91,26 @@ final class MassDeletionsTest {
         .forEach(key -> delete(List.of(key)));
     pass(Duration.ofSeconds(1));
 
-    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found).hasSize(1);
     assertThat(found.get(0).describe()).isEqualTo("the namespace team1 was deleted");
-    assertThat(found.get(0).command("prod", new Lineage(10, 1)))
+    assertThat(found.get(0).command("prod", new Lineage(10, 1), Optional.empty()))
         .startsWith("lodestone restore objects ns/team1 --all --cluster prod")
-        .endsWith("--at " + intact);
+        .endsWith("--at 'before the last mass deletion'");
   }
 
   @Test
-  void theObjectsOfADefinitionGoBackToBeforeItWasMarked() {
+  void reportsObjectsOfDeletedDefinition() {
     String definition =
         "/registry/apiextensions.k8s.io/customresourcedefinitions/shops.example.com";
     put(0, List.of(definition));
     put(0, numbered("/registry/configmaps/other/c", 500));
     put(0, numbered("/registry/example.com/shops/default/s", 30));
-    long intact = revision;
     put(0, List.of(definition));
 
     delete(present("/registry/example.com/"));
     pass(Duration.ofSeconds(1));
 
-    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found).hasSize(1);
     assertThat(found.get(0).describe()).isEqualTo("30 of 30 shops.example.com were deleted");
   }
 
@@ -125,14 +124,13 @@ final class MassDeletionsTest {
     pass(Duration.ofSeconds(1));
     assertThat(found).isEmpty();
 
-    long intact = revision;
     put(0, List.of("/kubernetes.io/namespaces/shop")); // the mark of its deletion
     delete(present("/openshift.io/routes/"));
     delete(present("/kubernetes.io/secrets/"));
     pass(Duration.ofSeconds(1));
 
-    assertThat(found).singleElement().returns(intact, MassDeletion::before);
-    assertThat(found.get(0).command("prod", new Lineage(10, 1)))
+    assertThat(found).hasSize(1);
+    assertThat(found.get(0).command("prod", new Lineage(10, 1), Optional.empty()))
         .startsWith("lodestone restore objects ns/shop --all --etcd-prefix /kubernetes.io/ --");
   }
 
@@ -141,18 +139,17 @@ final class MassDeletionsTest {
     "/kubernetes.io/secrets/, secrets, objects --all-namespaces --etcd-prefix /kubernetes.io/",
     "/openshift.io/routes/, routes, --prefix=/openshift.io/routes/"
   })
-  void reportsOpenShiftTypeFromBeforeItsObjectsWereMarked(
-      String prefix, String type, String arguments) {
+  void reportsOpenShiftType(String prefix, String type, String arguments) {
     put(0, numbered(prefix + "shop/object", 30));
-    long intact = revision;
     put(0, present(prefix));
 
     delete(present(prefix));
     pass(Duration.ofSeconds(1));
 
-    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found).hasSize(1);
     assertThat(found.get(0).describe()).isEqualTo("30 of 30 " + type + " were deleted");
-    assertThat(found.get(0).command("prod", new Lineage(10, 1))).contains(arguments);
+    assertThat(found.get(0).command("prod", new Lineage(10, 1), Optional.empty()))
+        .contains(arguments);
   }
 
   @Test
@@ -170,7 +167,6 @@ final class MassDeletionsTest {
   void aShareOfOnePrefixCountsAlsoIfItGoesKeyByKeyAndThePastIsCompacted() {
     put(0, numbered("/other/", 1_000));
     put(0, numbered("/it's $(id)/", 100));
-    long intact = revision;
 
     for (String key : present("/it's").subList(0, 40)) {
       delete(List.of(key));
@@ -178,9 +174,9 @@ final class MassDeletionsTest {
       pass(Duration.ofSeconds(10));
     }
 
-    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found).hasSize(1);
     assertThat(found.get(0).describe()).matches("2[5-7] of 100 keys that begin with /it's.*");
-    assertThat(found.get(0).command("prod", new Lineage(10, 1)))
+    assertThat(found.get(0).command("prod", new Lineage(10, 1), Optional.empty()))
         .contains(" '--prefix=/it'\\''s $(id)/' ");
   }
 
@@ -202,13 +198,11 @@ final class MassDeletionsTest {
     pass(Duration.ofDays(2));
     IntStream.range(0, 12).forEach(i -> createNamespace("ci" + i));
     IntStream.range(0, 11).forEach(i -> deleteNamespace("ci" + i));
-    long intact = revision;
     deleteNamespace("shop");
     deleteNamespace("ci11");
 
     assertThat(found)
         .singleElement()
-        .returns(intact, MassDeletion::before)
         .returns("the namespace shop was deleted", MassDeletion::describe);
   }
 

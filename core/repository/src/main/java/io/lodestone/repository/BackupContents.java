@@ -8,12 +8,9 @@ import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;
-import io.lodestone.revisions.spill.EntryCursor;
-import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * Reads keys and their history from a backup without a restore. Of the backup log, it reads only
@@ -101,29 +98,12 @@ public final class BackupContents {
 
   /** All keys of a range with their values as they were at a revision, in etcd's order. */
   public void sorted(KeyRange keys, long revision, KeyVisitor visitor) throws IOException {
-    sort(keys, revision, row -> row, visitor);
+    at(revision).sorted(keys, row -> row, visitor);
   }
 
   /** Like {@link #sorted}, without the values. */
   public void sortedKeys(KeyRange keys, long revision, KeyVisitor visitor) throws IOException {
-    sort(keys, revision, row -> row.toBuilder().clearValue().build(), visitor);
-  }
-
-  private void sort(KeyRange keys, long revision, UnaryOperator<KeyValue> shape, KeyVisitor visitor)
-      throws IOException {
-    try (SpillingMap sorted = new SpillingMap(spoolDirectory, SORTED_BYTES)) {
-      rows(
-          keys,
-          revision,
-          row -> {
-            KeyValue key = shape.apply(row.keyValue());
-            sorted.put(key.getKey(), key.toByteString());
-          });
-      EntryCursor entries = sorted.entries(KeyRange.all());
-      while (entries.next()) {
-        visitor.key(KeyValue.parseFrom(entries.value()));
-      }
-    }
+    at(revision).sorted(keys, row -> row.toBuilder().clearValue().build(), visitor);
   }
 
   /** Every version of a key that the backup still has, oldest first. */

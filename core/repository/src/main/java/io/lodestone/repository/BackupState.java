@@ -5,9 +5,11 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.BackupContents.KeyVisitor;
 import io.lodestone.repository.BackupContents.RowVisitor;
 import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.lookup.KeyLookup;
+import io.lodestone.repository.lookup.KeyOverlay;
 import io.lodestone.repository.lookup.LiveRows;
 import io.lodestone.repository.lookup.LiveRows.Cursor;
 import io.lodestone.repository.lookup.LiveRows.TombstoneAtCompact;
@@ -16,6 +18,7 @@ import io.lodestone.repository.lookup.SelectedRows.Query;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.spill.EntryCursor;
 import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The keys of a backup at one revision. Finds the base and the log entries for that revision once,
@@ -35,6 +39,7 @@ public final class BackupState {
 
   private Route route;
   private boolean detoured;
+  private Optional<KeyOverlay> overlay = Optional.empty();
 
   /** The last key that was looked up, since a test for a key is often followed by its read. */
   private Map<ByteString, Optional<RevisionRecord>> lastLookup = Map.of();
@@ -89,6 +94,16 @@ public final class BackupState {
     void change(Optional<KeyValue> before, Optional<KeyValue> after) throws IOException;
   }
 
+  /**
+   * Returns this state with later versions of some keys. Only {@link #get}, {@link #has}, {@link
+   * #rows} and {@link #sorted} see them.
+   */
+  public BackupState with(KeyOverlay later) throws IOException {
+    BackupState changed = new BackupState(reader, spoolDirectory, route.index, revision);
+    changed.overlay = Optional.of(later);
+    return changed;
+  }
+
   public long revision() {
     return revision;
   }
@@ -115,6 +130,9 @@ public final class BackupState {
 
   /** The key's row; empty if the key did not exist. */
   public Optional<RevisionRecord> get(ByteString key) throws IOException {
+    if (overlay.isPresent() && overlay.get().replaces(key)) {
+      return overlay.get().get(key);
+    }
     if (!lastLookup.containsKey(key)) {
       lastLookup = Map.of(key, avoidingDamage(() -> find(key, route.lastSeq)));
     }
@@ -135,11 +153,43 @@ public final class BackupState {
         .filter(row -> !row.tombstone());
   }
 
+  /** Whether a range had no key. Needs one pass. */
+  public boolean isEmpty(KeyRange keys) throws IOException {
+    return liveRows(keys).countUpToCompactRevision() == 0;
+  }
+
   /** All keys of a range, in the order of their last change. */
   public void rows(KeyRange keys, RowVisitor visitor) throws IOException {
     try (Cursor rows = liveRows(keys).open()) {
       for (Optional<RevisionRecord> row = rows.next(); row.isPresent(); row = rows.next()) {
-        visitor.row(row.get());
+        if (overlay.isEmpty() || !overlay.get().replaces(row.get().key())) {
+          visitor.row(row.get());
+        }
+      }
+    }
+    if (overlay.isPresent()) {
+      KeyOverlay.Cursor later = overlay.get().open();
+      for (Optional<RevisionRecord> row = later.next(); row.isPresent(); row = later.next()) {
+        if (keys.contains(row.get().key())) {
+          visitor.row(row.get());
+        }
+      }
+    }
+  }
+
+  /** All keys of a range in etcd's order, each as {@code shape} returns it. */
+  public void sorted(KeyRange keys, UnaryOperator<KeyValue> shape, KeyVisitor visitor)
+      throws IOException {
+    try (SpillingMap sorted = newSorter()) {
+      rows(
+          keys,
+          row -> {
+            KeyValue key = shape.apply(row.keyValue());
+            sorted.put(key.getKey(), key.toByteString());
+          });
+      EntryCursor entries = sorted.entries(KeyRange.all());
+      while (entries.next()) {
+        visitor.key(KeyValue.parseFrom(entries.value()));
       }
     }
   }

@@ -5,6 +5,10 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.deletions.DeletedSelection;
+import io.lodestone.repository.deletions.Deletion;
+import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.moments.MomentFinder;
@@ -14,6 +18,7 @@ import io.lodestone.repository.owner.OwnedLineages;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -158,7 +163,10 @@ public final class LineageResolver {
    * state of a cluster that has lost data or may be a diverged member's, and no lineage is named.
    */
   public RepositorySource toRestore(RecoveryTarget target) throws IOException {
-    RepositorySource point = resolve(target, /* restoring= */ true);
+    return unlessInDoubt(resolve(target, /* restoring= */ true));
+  }
+
+  private RepositorySource unlessInDoubt(RepositorySource point) throws IOException {
     Optional<MemberChecks.Doubt> doubt = doubt(point);
     if (doubt.isPresent() && !doubt.get().accepted() && named.isEmpty()) {
       throw new LineageChoiceException(
@@ -199,18 +207,80 @@ public final class LineageResolver {
     return new MomentFinder(repository, origins, current()).all();
   }
 
-  private RecoveryMoment beforeLast(RecoveryTarget.Incident incident) throws IOException {
+  /**
+   * Selected keys as they were before their own deletion; empty if the backup has none. Says which
+   * deletion it has found, and what is uncertain. The caller closes the result.
+   */
+  public Optional<StateBeforeDeletion> beforeDeletion(DeletedSelection selection, Path spool)
+      throws IOException {
+    if (selection.deleted().isEmpty()) {
+      return Optional.empty();
+    }
     MomentFinder finder = new MomentFinder(repository, origins, current());
-    List<RecoveryMoment> found;
+    Optional<StateBeforeDeletion> found = reading(() -> finder.beforeDeletion(selection, spool));
     try {
-      found = incident == RecoveryTarget.Incident.LOSS ? finder.losses() : finder.massDeletions();
+      for (Deletion deletion : found.map(StateBeforeDeletion::deletions).orElse(List.of())) {
+        RepositorySource unused =
+            unlessInDoubt(repository.source(deletion.lineage()).at(deletion.before()));
+        warnings.accept(
+            "using revision "
+                + deletion.before()
+                + ", before the deletion of "
+                + deletion.subject()
+                + ", "
+                + deletion.when(clock.instant()));
+        deletion.doubts().forEach(warnings);
+      }
+      return found;
+    } catch (IOException | RuntimeException e) {
+      found.orElseThrow().close();
+      throw e;
+    }
+  }
+
+  /** A search of the log. */
+  public interface Search<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Runs a search for the deletion of selected keys. If it finds none or meets damage, warns that
+   * the caller will take the point of the whole cluster, and returns empty.
+   */
+  public <T> Optional<T> orWholeCluster(Search<Optional<T>> search) throws IOException {
+    String instead = "; looking for the cluster's last mass deletion instead";
+    try {
+      Optional<T> found = reading(search);
+      if (found.isEmpty()) {
+        warnings.accept("the backup has no deletion of what you have selected" + instead);
+      }
+      return found;
+    } catch (LodestoneException e) {
+      warnings.accept(Damage.orRethrow(e).message() + instead);
+      return Optional.empty();
+    }
+  }
+
+  private static <T> T reading(Search<T> search) throws IOException {
+    try {
+      return search.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while the log was read");
     }
+  }
+
+  private RecoveryMoment beforeLast(RecoveryTarget.Incident incident) throws IOException {
+    MomentFinder finder = new MomentFinder(repository, origins, current());
+    boolean isLoss = incident == RecoveryTarget.Incident.LOSS;
+    MomentFinder.MassDeletions deletions =
+        isLoss
+            ? new MomentFinder.MassDeletions(List.of(), List.of())
+            : reading(finder::massDeletions);
+    List<RecoveryMoment> found = isLoss ? finder.losses() : deletions.moments();
     if (found.isEmpty()) {
       throw new LodestoneException(
-          "the backup has no " + incident,
+          "the backup has no " + (isLoss ? incident : RecoveryTarget.Incident.MASS_DELETION),
           "specify a time or a revision; the history of a missing key shows when it was deleted");
     }
     for (RecoveryMoment other :
@@ -223,6 +293,7 @@ public final class LineageResolver {
               + ", "
               + other.description());
     }
+    deletions.doubts().forEach(warnings);
     return Iterables.getLast(found);
   }
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A point of a backup that a person is likely to want back. Immutable.
  *
- * @param at when that revision was the cluster's newest; for a mark, when it was set
+ * @param at when that revision was the cluster's newest
  * @param description what makes it matter, as in "before 120 keys below /config/ were deleted"
  */
 @NullMarked

@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.deletions.DeletionChoice;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.Numbers;
 import java.time.Duration;
@@ -25,7 +26,9 @@ public record RecoveryTarget(
   public enum Incident {
     MASS_DELETION,
     /** The cluster came back with less data. */
-    LOSS;
+    LOSS,
+    /** Of selected keys, the last deletion of any size. Of a whole cluster, a mass deletion. */
+    DELETION;
 
     @Override
     public String toString() {
@@ -35,7 +38,7 @@ public record RecoveryTarget(
 
   private static final Pattern BEFORE =
       Pattern.compile(
-          "(?i)before[\\s_-]+(?:the[\\s_-]+)?(?:last[\\s_-]+)?(?:(mass[\\s_-]*deletion)|(?:data[\\s_-]+)?loss)");
+          "(?i)before[\\s_-]+(?:the[\\s_-]+)?(?:last[\\s_-]+)?(?:(mass[\\s_-]*)?(deletion)|(?:data[\\s_-]+)?loss)");
 
   public static final RecoveryTarget NEWEST =
       new RecoveryTarget(OptionalLong.empty(), Optional.empty());
@@ -54,15 +57,21 @@ public record RecoveryTarget(
   }
 
   /**
-   * Reads a number as a revision, "before the last mass deletion" or "... loss" as that, and
-   * anything else as a time.
+   * Reads a number as a revision, "before the last deletion", "... mass deletion" or "... loss" as
+   * that, and anything else as a time.
    *
    * @param times reads a time
    */
   public static RecoveryTarget parse(String text, Function<String, Instant> times) {
     Matcher before = BEFORE.matcher(text.strip());
     if (before.matches()) {
-      return beforeLast(before.group(1) == null ? Incident.LOSS : Incident.MASS_DELETION);
+      Incident deletion = before.group(1) == null ? Incident.DELETION : Incident.MASS_DELETION;
+      return beforeLast(before.group(2) == null ? Incident.LOSS : deletion);
+    }
+    if (text.strip().toLowerCase(Locale.ROOT).startsWith("before")) {
+      throw new InvalidConfigException(
+          "'" + text + "' is not a point that the backup can find",
+          "write 'before the last deletion', 'before the last mass deletion' or 'before the last loss'");
     }
     Optional<Long> revision = Numbers.parse(text);
     if (revision.filter(number -> number < 0).isPresent()) {
@@ -76,6 +85,13 @@ public record RecoveryTarget(
   /** The point before the last incident of this kind. Only a repository knows it. */
   public static RecoveryTarget beforeLast(Incident incident) {
     return new RecoveryTarget(OptionalLong.empty(), Optional.empty(), Optional.of(incident));
+  }
+
+  /** Which deletion of selected keys this point means; empty if it is another kind of point. */
+  public Optional<DeletionChoice> deletion() {
+    return before
+        .filter(incident -> incident != Incident.LOSS)
+        .map(kind -> kind == Incident.DELETION ? DeletionChoice.LAST : DeletionChoice.LAST_LARGE);
   }
 
   public static RecoveryTarget of(long revision) {

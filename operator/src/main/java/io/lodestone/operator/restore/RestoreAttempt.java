@@ -79,7 +79,7 @@ final class RestoreAttempt {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
       long clusterId = cluster.clusterId();
       if (task.keys().isPresent()) {
-        keys(task.keys().get(), cluster);
+        keys(task, cluster);
       } else {
         intoEmptyCluster(options, clusterId);
         if (task.point().leftOutRevisions() > 0) {
@@ -277,8 +277,13 @@ final class RestoreAttempt {
             .toList());
   }
 
-  private void keys(EtcdRestoreSpec.IntoKeys keys, EtcdConnection cluster)
+  static KeyRestoreRules rules(EtcdRestoreSpec.IntoKeys keys) {
+    return new KeyRestoreRules(keys.overwrite(), keys.deleteExtra(), keys.withLeases());
+  }
+
+  private void keys(RestoreTask task, EtcdConnection cluster)
       throws IOException, InterruptedException {
+    EtcdRestoreSpec.IntoKeys keys = task.keys().orElseThrow();
     KeyNameSample names = new KeyNameSample();
     RestoreListener listener =
         new Reading() {
@@ -297,8 +302,12 @@ final class RestoreAttempt {
             .reportingTo(listener)
             .keys(selection(keys))
             .into(cluster)
-            .withRules(new KeyRestoreRules(keys.overwrite(), keys.deleteExtra(), keys.withLeases()))
+            .withRules(rules(keys))
             .spoolingTo(work);
+    if (task.search().isPresent()) {
+      long end = task.point().revision() + task.point().leftOutRevisions();
+      partial = partial.asLocated(task.search().get().target, end);
+    }
     try {
       progress.keys = Optional.of(counts((keys.dryRun() ? partial.plan() : partial.run()).keys()));
       progress.keyNames = Optional.of(names.byResult(keys));

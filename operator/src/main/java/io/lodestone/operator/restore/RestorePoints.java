@@ -50,6 +50,16 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
       return new RestorePoints(
           planned.map(RestorePoint::lineage), RecoveryTarget.of(planned.get().revision()), spec);
     }
+    Optional<String> ofBackup =
+        spec.backup()
+            .map(name -> LineageResolver.CLUSTER_PREFIX + resource.namespace() + "/" + name);
+    return new RestorePoints(
+        spec.lineage().map(String::strip).or(() -> ofBackup), asked(resource), spec);
+  }
+
+  /** The point as the resource names it. */
+  static RecoveryTarget asked(RestoreResource resource) {
+    EtcdRestoreSpec spec = resource.getSpec();
     Instant created = Instant.parse(resource.getMetadata().getCreationTimestamp());
     Times times = new Times(Clock.fixed(created, ZoneOffset.UTC));
     RecoveryTarget target =
@@ -59,10 +69,7 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
             .orElse(RecoveryTarget.NEWEST);
     // Compared with the creation, so that the restore does not begin by itself when the time comes.
     target.time().ifPresent(at -> RecoveryTarget.requirePast(at, created));
-    Optional<String> ofBackup =
-        spec.backup()
-            .map(name -> LineageResolver.CLUSTER_PREFIX + resource.namespace() + "/" + name);
-    return new RestorePoints(spec.lineage().map(String::strip).or(() -> ofBackup), target, spec);
+    return target;
   }
 
   /**
@@ -116,6 +123,11 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
       throws IOException {
     BackupRepository source = lineage.map(any::withLineage).orElse(any);
     try {
+      if (spec.keys().isPresent()) {
+        EtcdRestoreSpec.IntoKeys keys = spec.keys().get();
+        return source.locateKeys(
+            RestoreAttempt.selection(keys), RestoreAttempt.rules(keys), target, warnings);
+      }
       return wholeCluster
           ? source.locateForNewCluster(target, warnings)
           : source.locate(target, warnings);

@@ -315,7 +315,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
             resource.getStatus().point.orElseThrow(),
             Optional.of(target),
             resource.getSpec().keys(),
-            Optional.empty()),
+            Optional.empty(),
+            RestoreTask.Search.of(RestorePoints.asked(resource))),
         job.pod(RestoreWorker.KIND, List.of(repository, target)),
         List.of());
     return job;

@@ -5,21 +5,43 @@ import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.recover.DataReplacement;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What one worker restores. Immutable.
  *
  * @param cluster the running target; empty for a volume
  * @param keys the keys to put into it; empty for all revisions
+ * @param search how the point of the keys was found; empty if it was given
  */
 record RestoreTask(
     AccessSettings repository,
     EtcdRestoreStatus.RestorePoint point,
     Optional<AccessSettings> cluster,
     Optional<EtcdRestoreSpec.IntoKeys> keys,
-    Optional<MemberVolume> volume) {
+    Optional<MemberVolume> volume,
+    Optional<Search> search) {
+
+  /** The points at which keys may be taken from before their deletion. */
+  enum Search {
+    NEWEST(RecoveryTarget.NEWEST),
+    LAST_DELETION(RecoveryTarget.beforeLast(RecoveryTarget.Incident.DELETION)),
+    LAST_MASS_DELETION(RecoveryTarget.beforeLast(RecoveryTarget.Incident.MASS_DELETION));
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
+    final RecoveryTarget target;
+
+    Search(RecoveryTarget target) {
+      this.target = target;
+    }
+
+    static Optional<Search> of(RecoveryTarget asked) {
+      return Stream.of(values()).filter(search -> search.target.equals(asked)).findFirst();
+    }
+  }
 
   /**
    * The data directory of one member.

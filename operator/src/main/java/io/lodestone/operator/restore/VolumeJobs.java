@@ -220,7 +220,12 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
             password.map(
                 entry -> new RestoreTask.RootPassword(entry, resource.getMetadata().getUid())));
     return new RestoreTask(
-        repository, point, Optional.empty(), Optional.empty(), Optional.of(target));
+        repository,
+        point,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(target),
+        Optional.empty());
   }
 
   private RestoreTask.Replacement replacement(int ordinal) {

@@ -19,8 +19,8 @@ import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ObjectSelection;
-import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupContents.KeyVisitor;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -99,17 +99,32 @@ public final class BackupGetCommand implements Callable<Integer> {
             : arguments.stream()
                 .findFirst()
                 .map(typed -> UsageErrors.in("KEY", () -> KeyText.parse(typed)));
-    return query.ask(
-        point.target(),
-        backup -> {
-          BackupContents contents = backup.contents();
-          try (ClusterObjects cluster = storage.backup(contents).at(backup.state())) {
+    RecoveryTarget target = point.target();
+    boolean namesObjects =
+        key.isPresent()
+            && target.deletion().isPresent()
+            && !values.showsBytes()
+            && ObjectQuery.namesBuiltInType(arguments.get(0));
+    if (asksForObjects() || namesObjects) {
+      return query.askAboutObjects(
+          target,
+          objects.explicitQuery(arguments),
+          storage,
+          selected -> showObjects(selected.cluster(), selected.selection()));
+    }
+    return query.askAboutKeys(
+        target,
+        key.stream().toList(),
+        prefix.stream().toList(),
+        (contents, state) -> {
+          try (ClusterObjects cluster = storage.backup(contents).at(state)) {
             if (prefix.isPresent()) {
-              return showPrefix(contents, cluster, prefix.get());
+              return showPrefix(cluster, prefix.get());
             }
-            return key.isPresent() && meansKey(key.get(), cluster)
-                ? showKey(cluster, key.get())
-                : showObjects(cluster);
+            return meansKey(key.orElseThrow(), cluster)
+                ? showKey(cluster, key.orElseThrow())
+                : showObjects(
+                    cluster, objects.explicitQuery(arguments).resolve(cluster.customTypes()));
           }
         });
   }
@@ -156,8 +171,7 @@ public final class BackupGetCommand implements Callable<Integer> {
         || !ObjectQueryOptions.looksLikeObjects(typed, cluster);
   }
 
-  private int showObjects(ClusterObjects cluster) throws IOException {
-    ObjectSelection selection = objects.explicitQuery(arguments).resolve(cluster.customTypes());
+  private int showObjects(ClusterObjects cluster, ObjectSelection selection) throws IOException {
     ObjectProblems problems = new ObjectProblems(err());
     ObjectPrinter printer =
         new ObjectPrinter(cluster, selection, output, command.commandLine().getOut(), problems);
@@ -190,8 +204,7 @@ public final class BackupGetCommand implements Callable<Integer> {
   }
 
   /** Prints one key after another, so that memory use does not grow with their number. */
-  private int showPrefix(BackupContents contents, ClusterObjects cluster, ByteString begin)
-      throws IOException {
+  private int showPrefix(ClusterObjects cluster, ByteString begin) throws IOException {
     long revision = cluster.state().revision();
     KeyPrinter printer = new KeyPrinter(cluster, values, output, new ObjectProblems(err()));
     long[] count = {0};
@@ -204,11 +217,12 @@ public final class BackupGetCommand implements Callable<Integer> {
             printer.printItem(row);
           }
         };
-    if (keysOnly) {
-      contents.sortedKeys(KeyRange.prefix(begin), revision, show);
-    } else {
-      contents.sorted(KeyRange.prefix(begin), revision, show);
-    }
+    cluster
+        .state()
+        .sorted(
+            KeyRange.prefix(begin),
+            row -> keysOnly ? row.toBuilder().clearValue().build() : row,
+            show);
     if (count[0] == 0) {
       err()
           .println(

@@ -1,10 +1,13 @@
 package io.lodestone.cli.option;
 
 import io.lodestone.kubernetes.backup.KubernetesBackup;
+import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.codec.EncryptionConfiguration;
 import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.Repository;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -25,8 +28,15 @@ public final class KubernetesStorageOptions {
   private String prefix = KeyLayout.DEFAULT.prefix();
 
   public KubernetesBackup backup(BackupContents contents) {
-    EncryptionConfiguration keys =
-        encryption.map(EncryptionConfiguration::read).orElse(EncryptionConfiguration.NONE);
-    return new KubernetesBackup(contents, new KeyLayout(prefix), new StorageCodec(keys));
+    return new KubernetesBackup(contents, new KeyLayout(prefix), codec());
+  }
+
+  SelectedObjects.Source source(Repository repository, LineageResolver resolver, Path spool) {
+    return new SelectedObjects.Source(repository, resolver, new KeyLayout(prefix), codec(), spool);
+  }
+
+  private StorageCodec codec() {
+    return new StorageCodec(
+        encryption.map(EncryptionConfiguration::read).orElse(EncryptionConfiguration.NONE));
   }
 }

@@ -33,7 +33,7 @@ public final class ObjectQueryOptions {
   @Option(
       names = "--all",
       description =
-          "with ns/NAME or -n NAME: the namespace and all its objects; with -A: the whole cluster")
+          "with ns/NAME or -n NAME: the namespace and all its objects; the same with crd/NAME; with -A: the whole cluster")
   private boolean all;
 
   public boolean isGiven() {

@@ -1,18 +1,26 @@
 package io.lodestone.cli.option;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.kubernetes.backup.SelectedObjects;
+import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.deletions.DeletedSelection;
+import io.lodestone.repository.deletions.DeletionChoice;
+import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -56,24 +64,95 @@ public final class RepositoryQueryOptions {
     int answer(Chosen backup) throws IOException;
   }
 
-  private interface Choice {
-    RepositorySource of(LineageResolver resolver) throws IOException;
-  }
-
   /** Answers a question about the lineage that has {@code target}. */
   public int ask(RecoveryTarget target, Query question) throws IOException {
-    return ask(resolver -> resolver.toRead(target), question, /* namesOthers= */ false);
+    return withBackup(
+        (cached, resolver) -> answer(cached, resolver, target, question, /* namesOthers= */ false));
   }
 
   /** Answers from the whole lineage, and names the others, which may hold earlier changes. */
   public int askAboutHistory(Query question) throws IOException {
-    return ask(
-        resolver -> resolver.toRead(RecoveryTarget.NEWEST), question, /* namesOthers= */ true);
+    return withBackup(
+        (cached, resolver) ->
+            answer(cached, resolver, RecoveryTarget.NEWEST, question, /* namesOthers= */ true));
   }
 
-  /** Answers for a command that writes what it reads into a cluster. */
-  public int askToRestore(RecoveryTarget target, Query question) throws IOException {
-    return ask(resolver -> resolver.toRestore(target), question, /* namesOthers= */ false);
+  /** Answers from Kubernetes objects, and returns the exit code. */
+  public interface ObjectsQuery {
+    int answer(SelectedObjects objects) throws IOException;
+  }
+
+  /** Answers from the objects to show. */
+  public int askAboutObjects(
+      RecoveryTarget target,
+      ObjectQuery wanted,
+      KubernetesStorageOptions storage,
+      ObjectsQuery question)
+      throws IOException {
+    return ask(target, storage, source -> source.toRead(wanted, target), question);
+  }
+
+  /** Answers for a command that writes the objects into a cluster. */
+  public int askToRestore(
+      RecoveryTarget target,
+      ObjectQuery wanted,
+      KubernetesStorageOptions storage,
+      ObjectsQuery question)
+      throws IOException {
+    return ask(target, storage, source -> source.toRestore(wanted, target), question);
+  }
+
+  private interface ObjectsChoice {
+    SelectedObjects of(SelectedObjects.Source source) throws IOException;
+  }
+
+  private int ask(
+      RecoveryTarget target,
+      KubernetesStorageOptions storage,
+      ObjectsChoice choice,
+      ObjectsQuery question)
+      throws IOException {
+    return withBackup(
+        (cached, resolver) -> {
+          try (SelectedObjects objects = choice.of(storage.source(cached, resolver, spool()))) {
+            warnOfLag(cached, objects.lineage(), target);
+            int code = question.answer(objects);
+            if (code == ExitCodes.FAILED) {
+              nameOthers(resolver, objects.lineage());
+            }
+            return code;
+          }
+        });
+  }
+
+  /** Answers from keys and prefixes. A point before a deletion means their own deletion. */
+  public int askAboutKeys(
+      RecoveryTarget target, List<ByteString> keys, List<ByteString> prefixes, KeysQuery question)
+      throws IOException {
+    Optional<DeletionChoice> choice = target.deletion();
+    Query atPoint = chosen -> question.answer(chosen.contents(), chosen.state());
+    return withBackup(
+        (cached, resolver) -> {
+          Optional<StateBeforeDeletion> found =
+              choice.isEmpty()
+                  ? Optional.empty()
+                  : resolver.orWholeCluster(
+                      () ->
+                          resolver.beforeDeletion(
+                              DeletedSelection.of(keys, prefixes, choice.get()), spool()));
+          if (found.isEmpty()) {
+            return answer(cached, resolver, target, atPoint, /* namesOthers= */ false);
+          }
+          try (StateBeforeDeletion state = found.get()) {
+            warnOfLag(cached, state.lineage(), target);
+            return question.answer(state.contents(), state.state());
+          }
+        });
+  }
+
+  /** Answers from the state of some keys, and returns the exit code. */
+  public interface KeysQuery {
+    int answer(BackupContents contents, BackupState state) throws IOException;
   }
 
   /** Answers a question about another snapshot than that of {@code --repository}. */
@@ -88,23 +167,51 @@ public final class RepositoryQueryOptions {
     return spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  private int ask(Choice choice, Query question, boolean namesOthers) throws IOException {
+  private interface Work {
+    int on(Repository cached, LineageResolver resolver) throws IOException;
+  }
+
+  private int withBackup(Work work) throws IOException {
     try (Repository opened = repository.open()) {
       second.addTo(opened);
       Repository cached =
           ObjectStores.isRemote(opened.location()) ? opened.forReport() : opened.withReadCache();
-      LineageResolver resolver = lineage.in(cached);
-      RepositorySource point = choice.of(resolver);
-
-      int code =
-          question.answer(new Chosen(cached, point, cached.contents(point.lineage(), spool())));
-      if (namesOthers || code == ExitCodes.FAILED) {
-        resolver
-            .describeOthers(point.lineage())
-            .map(others -> Hints.of(others, List.of(RepositoryRemedy.NAME_LINEAGE)))
-            .ifPresent(others -> command.commandLine().getErr().println("hint:  " + others));
-      }
-      return code;
+      return work.on(cached, lineage.in(cached));
     }
+  }
+
+  private int answer(
+      Repository cached,
+      LineageResolver resolver,
+      RecoveryTarget target,
+      Query question,
+      boolean namesOthers)
+      throws IOException {
+    RepositorySource point = resolver.toRead(target);
+    warnOfLag(cached, point.lineage(), target);
+    int code =
+        question.answer(new Chosen(cached, point, cached.contents(point.lineage(), spool())));
+    if (namesOthers || code == ExitCodes.FAILED) {
+      nameOthers(resolver, point.lineage());
+    }
+    return code;
+  }
+
+  /** The answer for a revision or a time does not depend on where the backup ends. */
+  private void warnOfLag(Repository opened, Lineage chosen, RecoveryTarget target)
+      throws IOException {
+    if (target.revision().isEmpty() && target.time().isEmpty()) {
+      opened
+          .tail(chosen)
+          .flatMap(tail -> tail.describeLag(Instant.now()))
+          .ifPresent(RepositoryOption.warningsOf(command));
+    }
+  }
+
+  private void nameOthers(LineageResolver resolver, Lineage chosen) throws IOException {
+    resolver
+        .describeOthers(chosen)
+        .map(others -> Hints.of(others, List.of(RepositoryRemedy.NAME_LINEAGE)))
+        .ifPresent(others -> command.commandLine().getErr().println("hint:  " + others));
   }
 }

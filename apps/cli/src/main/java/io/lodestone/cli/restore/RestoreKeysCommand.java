@@ -10,6 +10,7 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.operator.client.StatefulSetRestore;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.PartialRestore;
 import io.lodestone.restore.PartialRestoreResult;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Restores selected keys into a running cluster.",
+      "Without a point, a key or prefix that is gone comes back as it was before its deletion.",
       "By default it only creates missing keys. Each write succeeds only if the key"
           + " has not changed",
       "since it was compared. If the command is interrupted, run it again. For"
@@ -145,6 +147,14 @@ public final class RestoreKeysCommand implements Callable<Integer> {
       result = dryRun ? restore.plan() : restore.run();
     }
     output.print(report(result, shown));
+    if (output.isTable()
+        && source.repository().isPresent()
+        && source.point().target().equals(RecoveryTarget.NEWEST)
+        && result.keys().same() == result.keys().selected()) {
+      output.println(
+          "next:  no key of the backup's newest state was missing; for keys that were deleted, add "
+              + RestoreObjectsCommand.AT_DELETION);
+    }
     return ExitCodes.DONE;
   }
 

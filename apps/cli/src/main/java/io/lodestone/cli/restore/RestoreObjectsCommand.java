@@ -1,6 +1,7 @@
 package io.lodestone.cli.restore;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.KubernetesStorageOptions;
 import io.lodestone.cli.option.ObjectQueryOptions;
@@ -15,13 +16,14 @@ import io.lodestone.kubernetes.apply.ObjectOutcome;
 import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
 import io.lodestone.kubernetes.apply.ObjectRestore;
 import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.client.Kubeconfig;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
-import io.lodestone.kubernetes.resource.ObjectSelection;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -52,24 +54,29 @@ import picocli.CommandLine.Spec;
           + " writes directly to etcd.",
       "One-off objects, such as an EtcdRestore or a finished Job, are restored only if you name them.",
       "Lists what it does. If an object cannot be restored, it says why and exits with"
-          + " 1. If the command is interrupted, run it again."
+          + " 1. If the command is interrupted, run it again; without a point, add "
+          + RestoreObjectsCommand.AT_DELETION
+          + "."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  # preview restoring a namespace that was just deleted",
-      "  lodestone restore objects ns/shop --all --at '10 minutes ago' --repository s3://backups/prod --dry-run=server",
+      "  lodestone restore objects ns/shop --all --repository s3://backups/prod --dry-run=server",
       "  # undo a change",
       "  lodestone restore objects deployment/web -n shop --at 48213 --overwrite \\",
       "      --repository s3://backups/prod --kubeconfig admin.conf"
     })
 public final class RestoreObjectsCommand implements Callable<Integer> {
+  static final String AT_DELETION = "--at 'before the last deletion'";
+
   @Spec private CommandSpec command;
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
 
   @Option(
       names = {"--at", "--to-time", "--to-revision"},
       paramLabel = "REV|TIME",
-      description = "the objects at this revision or time; default: the newest")
+      description =
+          "a revision, a time or 'before the last deletion'; default: the newest, or for what is gone, its state before the deletion")
   private Optional<PointInTime> point = Optional.empty();
 
   @Parameters(
@@ -109,6 +116,7 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
 
   @Mixin private final OutputOption output = new OutputOption();
 
+  private final List<String> next = new ArrayList<>();
   private final Report report = new Report();
   private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
 
@@ -120,16 +128,11 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
             kubeconfigFile.map(List::of).orElseGet(() -> Kubeconfig.defaultFiles(System.getenv())),
             context);
     return query.askToRestore(
-        PointInTime.target(point),
-        chosen -> {
-          try (ClusterObjects cluster = storage.backup(chosen.contents()).at(chosen.state())) {
-            return restore(cluster, wanted.resolve(cluster.customTypes()), kubeconfig);
-          }
-        });
+        PointInTime.target(point), wanted, storage, selected -> restore(selected, kubeconfig));
   }
 
-  private int restore(ClusterObjects cluster, ObjectSelection selection, Kubeconfig kubeconfig)
-      throws IOException {
+  private int restore(SelectedObjects selected, Kubeconfig kubeconfig) throws IOException {
+    ClusterObjects cluster = selected.cluster();
     ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
     ObjectRestore restore =
         new ObjectRestore(ApiServerClient.connect(kubeconfig), dryRun, overwrite);
@@ -146,7 +149,7 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
         .fact("dryRun", dryRun != DryRun.NONE)
         .fact("revision", revision)
         .fact("server", kubeconfig.server());
-    List<ObjectRef> missing = restore.run(new ApplyPlan(cluster, selection), this::add);
+    List<ObjectRef> missing = restore.run(new ApplyPlan(cluster, selected.selection()), this::add);
     Stream.of(RestoreAction.values())
         .forEach(action -> report.fact(name(action), counts.getOrDefault(action, 0L)));
     if (output.isTable()) {
@@ -154,19 +157,53 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
     } else {
       report.list("objects");
     }
+    addNextSteps(selected);
+    if (!output.isTable()) {
+      report.list("next");
+      next.forEach(step -> report.row("next", "step", step));
+    }
     output.print(report);
     problems.checkFound(missing, counts.size(), cluster);
     if (counts.containsKey(RestoreAction.FAILED)) {
       problems.fail(
           counts.get(RestoreAction.FAILED) + " of the objects cannot be restored",
-          "the list says why; fix the causes and run this again");
+          "the list says why; fix the causes and run this again"
+              + (point.isEmpty() && !selected.deletions().isEmpty() ? " with " + AT_DELETION : ""));
+    }
+    if (output.isTable()) {
+      next.forEach(step -> output.println("next:  " + KeyText.visible(step)));
     }
     return problems.exitCode();
+  }
+
+  private void addNextSteps(SelectedObjects selected) {
+    List<String> first = new ArrayList<>();
+    if (counts.containsKey(RestoreAction.KEPT)) {
+      first.add(
+          "to change back the "
+              + Quantities.count(counts.get(RestoreAction.KEPT), "object")
+              + " that the cluster has in another version, add --overwrite");
+    }
+    for (ObjectRef owner : selected.ownersWithoutContents()) {
+      first.add(
+          "this selects only "
+              + owner
+              + " itself; to restore its objects too, add --all"
+              + (point.isEmpty() && !selected.deletions().isEmpty() ? " " + AT_DELETION : ""));
+    }
+    if (point.isEmpty()
+        && selected.deletions().isEmpty()
+        && counts.containsKey(RestoreAction.SAME)) {
+      first.add(
+          "this was the backup's newest state; for objects that were deleted, add " + AT_DELETION);
+    }
+    next.addAll(0, first);
   }
 
   /** People see each object as soon as it is done. */
   private void add(ObjectOutcome outcome) {
     ObjectRef ref = outcome.object();
+    outcome.next().ifPresent(next::add);
     if (output.isTable()) {
       if (counts.isEmpty()) {
         printRow(dryRun == DryRun.NONE ? "RESULT" : "WOULD BE", "NAMESPACE", "OBJECT");

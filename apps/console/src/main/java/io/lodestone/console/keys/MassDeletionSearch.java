@@ -67,7 +67,9 @@ final class MassDeletionSearch implements AutoCloseable {
     List<DeletionIncident> found = List.of();
     long searched = 0;
     try {
-      found = new DeletionHistory(cluster.repository(), lineage).find(newest - MOST_REVISIONS);
+      found =
+          new DeletionHistory(cluster.repository(), lineage)
+              .find(newest - MOST_REVISIONS).stream().map(DeletionHistory.Found::incident).toList();
       searched = newest;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -45,7 +45,7 @@ final class ObjectCreator {
     if (ref.type().equals(BuiltInTypes.NAMESPACES) || ref.type().equals(BuiltInTypes.DEFINITIONS)) {
       createdAtNanos.put(ref, System.nanoTime());
     }
-    return outcome.map(created -> created.withNote(volumeNote(ref, manifest)));
+    return outcome;
   }
 
   private Optional<ObjectOutcome> attempt(ObjectRef ref, ObjectNode manifest) {
@@ -135,26 +135,6 @@ final class ObjectCreator {
         + (ref.type().isCustom()
             ? ": restore crd/" + ref.type().qualifiedName() + " too"
             : ": specify a version that it serves, as in cronjobs.v1.batch");
-  }
-
-  /** What keeps a new claim from binding to its volume; empty if nothing does. */
-  private String volumeNote(ObjectRef ref, ObjectNode manifest) {
-    String name = manifest.at("/spec/volumeName").asText();
-    if (!ref.type().qualifiedName().equals("persistentvolumeclaims") || name.isEmpty()) {
-      return "";
-    }
-    ApiResponse volume = server.get(new ApiPath("v1", "persistentvolumes", "", name).object());
-    if (volume.isNotFound()) {
-      return "it stays Pending, since its volume "
-          + name
-          + " is gone: restore the volume's data and pv/"
-          + name;
-    }
-    return volume.body().at("/status/phase").asText().equals("Released")
-        ? "it stays Pending until you free its volume: kubectl patch pv "
-            + name
-            + " -p '{\"spec\":{\"claimRef\":{\"uid\":null}}}'"
-        : "";
   }
 
   private static Optional<ObjectOutcome> created(ObjectRef ref, String note) {

@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.apply;
 import io.lodestone.api.Remedy;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -10,11 +11,20 @@ import java.util.stream.Stream;
  *
  * @param note the reason, or what is left to do; may be empty
  * @param remedies what the note advises
+ * @param next what a person must still do before the object works; the note says it too
  */
 public record ObjectOutcome(
-    ObjectRef object, RestoreAction action, String note, List<Remedy> remedies) {
+    ObjectRef object,
+    RestoreAction action,
+    String note,
+    List<Remedy> remedies,
+    Optional<String> next) {
   public ObjectOutcome {
     remedies = List.copyOf(remedies);
+  }
+
+  public ObjectOutcome(ObjectRef object, RestoreAction action, String note, List<Remedy> remedies) {
+    this(object, action, note, remedies, Optional.empty());
   }
 
   public ObjectOutcome(ObjectRef object, RestoreAction action, String note) {
@@ -43,6 +53,12 @@ public record ObjectOutcome(
         object,
         action,
         note.isEmpty() || more.isEmpty() ? note + more : note + "; " + more,
-        Stream.concat(remedies.stream(), advised.stream()).toList());
+        Stream.concat(remedies.stream(), advised.stream()).toList(),
+        next);
+  }
+
+  ObjectOutcome withNext(String step) {
+    return new ObjectOutcome(object, action, note, remedies, Optional.of(object + ": " + step))
+        .withNote(step);
   }
 }

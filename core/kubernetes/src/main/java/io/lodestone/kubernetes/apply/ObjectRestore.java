@@ -68,6 +68,7 @@ public final class ObjectRestore {
     ObjectNode manifest = step.manifest().get();
     ApiPath path = ApiPath.of(ref, manifest);
     ApiResponse live = server.get(path.object());
+    Optional<String> obstacle = ClaimBinding.obstacle(server, ref, manifest, live.body());
     Optional<ObjectOutcome> created = Optional.empty();
     if (live.isNotFound()) {
       created = creator.create(ref, manifest);
@@ -79,6 +80,9 @@ public final class ObjectRestore {
         withNotes(created.isPresent() ? created.get() : reconcile(step, manifest, live), step);
     boolean restored =
         outcome.action() != RestoreAction.FAILED && outcome.action() != RestoreAction.KEPT;
+    if (restored && obstacle.isPresent()) {
+      outcome = outcome.withNext(obstacle.get());
+    }
     return restored && owners.defer(step.source(), live.body(), outcome)
         ? Optional.empty()
         : Optional.of(outcome);

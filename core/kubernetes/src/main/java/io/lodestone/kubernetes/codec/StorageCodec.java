@@ -52,6 +52,16 @@ public final class StorageCodec {
         : decodePlain(value, release);
   }
 
+  /** The plain form of a value that is encrypted at rest, if a key fits; otherwise the value. */
+  public ByteString decrypted(ByteString etcdKey, ByteString value) {
+    return !value.startsWith(EncryptionKeyId.MAGIC)
+        ? value
+        : encryption.decrypt(etcdKey, value).stream()
+            .filter(plain -> plain.startsWith(PROTOBUF_MAGIC) || decodeJson(plain).isPresent())
+            .findFirst()
+            .orElse(value);
+  }
+
   /**
    * The type and namespace of an object, for example {@code apps/v1 Deployment in shop}. Empty if
    * the value is no object, or is encrypted.

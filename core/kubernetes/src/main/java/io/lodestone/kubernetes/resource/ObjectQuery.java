@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param arguments {@code TYPE[,TYPE] [NAME ...]}, or {@code TYPE/NAME ...}; none for all types
  * @param namespace {@code -n}
  * @param allNamespaces {@code -A}
- * @param withContents {@code --all}: a namespace also stands for everything in it
+ * @param withContents {@code --all}: a namespace or a CRD also stands for all its objects
  */
 public record ObjectQuery(
     List<String> arguments,
@@ -81,6 +81,11 @@ public record ObjectQuery(
             contents
                 ? namespaceWithContents(name)
                 : List.of(new ObjectPattern(Optional.of(type), typeName.version(), in, name)));
+        if (withContents && type.equals(BuiltInTypes.DEFINITIONS) && !name.isEmpty()) {
+          for (ResourceType defined : TypeName.parse(name).resolve(custom, true)) {
+            patterns.add(new ObjectPattern(Optional.of(defined), Optional.empty(), "", ""));
+          }
+        }
       }
     }
     return patterns;

@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.resource;
 import io.lodestone.api.KeyRange;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An {@link ObjectQuery} whose types were looked up: the objects that match any pattern. Immutable.
@@ -23,6 +24,11 @@ public record ObjectSelection(List<ObjectPattern> patterns, LabelSelector select
       return new ObjectPattern(Optional.empty(), Optional.empty(), namespace, "");
     }
 
+    public static ObjectPattern of(ObjectRef object) {
+      return new ObjectPattern(
+          Optional.of(object.type()), Optional.empty(), object.namespace(), object.name());
+    }
+
     /** The object, if the pattern names exactly one. */
     public Optional<ObjectRef> exact() {
       return type.filter(known -> !name.isEmpty() && known.namespaced() != namespace.isEmpty())
@@ -34,6 +40,11 @@ public record ObjectSelection(List<ObjectPattern> patterns, LabelSelector select
           && (namespace.isEmpty() || namespace.equals(object.namespace()))
           && (name.isEmpty() || name.equals(object.name()));
     }
+  }
+
+  /** This selection with more patterns. */
+  public ObjectSelection and(List<ObjectPattern> more) {
+    return new ObjectSelection(Stream.concat(patterns.stream(), more.stream()).toList(), selector);
   }
 
   /** The objects that are named one by one. */

@@ -69,7 +69,7 @@ record TypeName(String name, Optional<String> version, String group) {
   }
 
   private LodestoneException unknown(List<ResourceType> all) {
-    return new LodestoneException(
+    return new UnknownTypeException(
         "there is no resource type '"
             + name
             + (group.isEmpty() ? "" : "." + group)

@@ -20,14 +20,15 @@ import java.util.stream.Stream;
 /**
  * Follows a cluster's changes, and finds the groups of keys that shrink. A decline begins with a
  * deletion. It ends when as many keys were created, or after {@link #PAUSE} without a new low. Its
- * memory is bounded, and it knows nothing of the keys that do not change.
+ * memory is bounded, and it knows nothing of the keys that do not change. It only raises alarms;
+ * the point to restore comes from the {@link DeletionFinder}.
  *
  * <p>For an alarm, the deletion of a {@linkplain ShortLivedNamespaces short-lived namespace} is
  * routine, unless it is large. Its objects count for no other group, so it neither raises an alarm
  * nor hides one. Thread-safe.
  */
 public final class DeclineTracker {
-  public static final Duration PAUSE = Duration.ofSeconds(30);
+  public static final Duration PAUSE = Bursts.PAUSE;
 
   /** How long Kubernetes may take from marking an object to deleting it. */
   static final Duration MARKING = Duration.ofMinutes(2);
@@ -47,8 +48,8 @@ public final class DeclineTracker {
   private final Optional<ShortLivedNamespaces> shortLived;
   private final Map<KeyGroup, Open> open = new HashMap<>();
 
-  /** The first recent update of each Kubernetes object, the oldest first. */
-  private final LinkedHashMap<ByteString, Update> updates = new LinkedHashMap<>();
+  /** When each recently updated namespace was updated first, the oldest first. */
+  private final LinkedHashMap<ByteString, Instant> updates = new LinkedHashMap<>();
 
   private final Random sampling = new Random(0);
 
@@ -58,12 +59,12 @@ public final class DeclineTracker {
   private long createdSinceDeletion;
 
   /** A key, and the revision that has deleted it. */
-  record Deletion(ByteString key, long revision) {}
+  record Removal(ByteString key, long revision) {}
 
   /**
    * A group that has lost enough keys to be examined.
    *
-   * @param before the last revision that the decline has not touched
+   * @param before the revision before its first tombstone
    * @param fallen the keys that were deleted, less those that were created meanwhile
    * @param sample some of the {@code deleted}, each as likely as any other
    */
@@ -73,14 +74,12 @@ public final class DeclineTracker {
       long revision,
       long fallen,
       long deleted,
-      List<Deletion> sample,
+      List<Removal> sample,
       ByteString prefix) {}
 
-  private record Update(long revision, Instant at) {}
-
   private static final class Open {
-    final List<Deletion> sample = new ArrayList<>();
-    long before;
+    final List<Removal> sample = new ArrayList<>();
+    final long before;
     long revision;
     long fallen;
     long deleted;
@@ -137,7 +136,7 @@ public final class DeclineTracker {
       return;
     }
     ByteString key = row.key();
-    if (!row.tombstone() && open.isEmpty() && !KeyGroup.isKubernetes(key)) {
+    if (!row.tombstone() && open.isEmpty() && !ObjectStorage.DEFAULT.isOwner(key)) {
       return;
     }
     List<KeyGroup> groups =
@@ -157,8 +156,8 @@ public final class DeclineTracker {
         // Work has resumed, so the next deletion is another incident.
         open.values().removeIf(decline -> decline.reported);
       }
-    } else if (KeyGroup.isKubernetes(key)) {
-      updated(key, row.main(), now);
+    } else if (ObjectStorage.DEFAULT.isOwner(key)) {
+      updated(key, now);
     }
     if (narrowest.kind() == KeyGroup.Kind.NAMESPACE && narrowest.owner().equals(Optional.of(key))) {
       shortLived.ifPresent(known -> known.changed(narrowest, row, now));
@@ -174,11 +173,8 @@ public final class DeclineTracker {
       decline.prefix = decline.prefix.substring(0, decline.prefix.size() - 1);
     }
     Optional<ByteString> owner = group.owner();
-    Optional<Update> ownerUpdate = owner.map(updates::get);
-    decline.ownerIsMarked |= ownerUpdate.isPresent() || owner.equals(Optional.of(key));
-    // Kubernetes would delete an object again that is restored with its mark.
-    Stream.concat(ownerUpdate.stream(), Stream.ofNullable(updates.get(key)))
-        .forEach(update -> decline.before = Math.min(decline.before, update.revision() - 1));
+    decline.ownerIsMarked |=
+        owner.filter(updates::containsKey).isPresent() || owner.equals(Optional.of(key));
     decline.shortLived = isShortLived(group, now);
     decline.revision = revision;
     decline.deleted++;
@@ -187,9 +183,9 @@ public final class DeclineTracker {
       decline.deepestAt = now;
     }
     if (decline.sample.size() < SAMPLE) {
-      decline.sample.add(new Deletion(copy(key), revision));
+      decline.sample.add(new Removal(copy(key), revision));
     } else if (sampling.nextLong(decline.deleted) < SAMPLE) {
-      decline.sample.set(sampling.nextInt(SAMPLE), new Deletion(copy(key), revision));
+      decline.sample.set(sampling.nextInt(SAMPLE), new Removal(copy(key), revision));
     }
   }
 
@@ -200,9 +196,9 @@ public final class DeclineTracker {
     }
   }
 
-  private void updated(ByteString key, long revision, Instant now) {
+  private void updated(ByteString key, Instant now) {
     if (!updates.containsKey(key)) {
-      updates.put(copy(key), new Update(revision, now));
+      updates.put(copy(key), now);
     }
     if (updates.size() > MOST_UPDATES) {
       updates.remove(updates.keySet().iterator().next());
@@ -231,8 +227,8 @@ public final class DeclineTracker {
   /** Ends the declines that have paused, and forgets old updates. */
   synchronized void expire(Instant now) {
     open.values().removeIf(decline -> decline.deepestAt.plus(PAUSE).isBefore(now));
-    Iterator<Update> oldest = updates.values().iterator();
-    while (oldest.hasNext() && oldest.next().at().plus(MARKING).isBefore(now)) {
+    Iterator<Instant> oldest = updates.values().iterator();
+    while (oldest.hasNext() && oldest.next().plus(MARKING).isBefore(now)) {
       oldest.remove();
     }
   }

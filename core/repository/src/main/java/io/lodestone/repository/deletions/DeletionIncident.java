@@ -7,7 +7,7 @@ import java.util.Objects;
  * A mass deletion in a lineage. Immutable.
  *
  * @param revision the last revision that it has not touched
- * @param at when it was detected, by the clock of the backup
+ * @param at when it began; earlier builds recorded when it was detected
  * @param description what happened, as in "the namespace shop was deleted"
  */
 public record DeletionIncident(long revision, Instant at, String description) {

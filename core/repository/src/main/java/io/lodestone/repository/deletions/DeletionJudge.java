@@ -8,6 +8,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether a decline is a mass deletion. It asks {@link KeyFacts} what the changes do not
@@ -38,32 +40,23 @@ public final class DeletionJudge {
     // The mark of a deletion that goes on covers what follows it.
     boolean covered = tracker.isReportedAndOpen();
     found.values().forEach(tracker::reported);
-    // Deletions that are found together are one incident, which begins with the first.
-    long before =
+    // Deletions that are found together are one incident.
+    Set<KeyGroup> together =
         found.keySet().stream()
-            .filter(one -> one.group().kind() != KeyGroup.Kind.ALL)
-            .mapToLong(MassDeletion::before)
-            .min()
-            .orElse(Long.MAX_VALUE);
+            .map(MassDeletion::group)
+            .filter(group -> group.kind() != KeyGroup.Kind.ALL)
+            .collect(Collectors.toSet());
     long most = found.keySet().stream().mapToLong(MassDeletion::keys).max().orElse(0);
     return found.keySet().stream()
         .filter(one -> !covered && (double) one.keys() >= NEARLY_ALL * (double) most)
         .max(Comparator.comparing(one -> one.group().kind()))
-        .map(
-            one ->
-                new MassDeletion(
-                    one.group(),
-                    Math.min(before, one.before()),
-                    one.keys(),
-                    one.of(),
-                    one.prefix()));
+        .map(one -> one.with(together));
   }
 
   private Optional<MassDeletion> judge(Decline decline, long fewest) {
     KeyGroup group = decline.group();
     if (group.kind() == KeyGroup.Kind.NAMESPACE) {
-      return Optional.of(
-          new MassDeletion(group, decline.before(), decline.fallen(), 0, decline.prefix()));
+      return Optional.of(MassDeletion.of(decline, decline.fallen(), 0));
     }
     long before = count(group, decline.revision()) + decline.fallen();
     if (!isMass(decline.fallen(), before, fewest)) {
@@ -74,7 +67,7 @@ public final class DeletionJudge {
     long keys =
         Math.min(decline.fallen(), decline.deleted() * withoutLease / decline.sample().size());
     return isMass(keys, before, fewest)
-        ? Optional.of(new MassDeletion(group, decline.before(), keys, before, decline.prefix()))
+        ? Optional.of(MassDeletion.of(decline, keys, before))
         : Optional.empty();
   }
 

@@ -9,11 +9,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
- * Applies the agent's rule to stored changes, with their recorded times in place of the clock.
+ * Applies the agent's rule to stored changes, with the times of the log in place of the clock.
  * Confined to one thread.
  */
 final class DeletionReplay {
@@ -24,13 +22,11 @@ final class DeletionReplay {
 
   private final DeletionRule rule;
   private final DeclineTracker tracker;
-  private final List<DeletionIncident> found = new ArrayList<>();
+  private final List<MassDeletion> found = new ArrayList<>();
 
   /** The rows of the revision in progress, whose time follows them in the log. */
   private final List<RevisionRecord> pending = new ArrayList<>();
 
-  private OptionalLong known = OptionalLong.empty();
-  private Optional<MassDeletion> ongoing = Optional.empty();
   private long revision;
   private Instant now;
   private Instant examinedAt;
@@ -45,20 +41,11 @@ final class DeletionReplay {
     tracker.complete(after);
   }
 
-  /** Leaves out the deletion after this revision. Judging it again would need the whole base. */
-  void skipIncidentAfter(long reported) {
-    known = OptionalLong.of(reported);
-  }
-
   long revision() {
     return revision;
   }
 
-  Instant time() {
-    return now;
-  }
-
-  List<DeletionIncident> found() {
+  List<MassDeletion> found() {
     return Collections.unmodifiableList(found);
   }
 
@@ -114,35 +101,19 @@ final class DeletionReplay {
   void examine(BackupKeys keys) {
     keys.moveTo(revision);
     hasNewDeletions = false;
-    ongoing.ifPresent(this::recount);
-    tracker.due(now).stream()
-        .filter(decline -> known.equals(OptionalLong.of(decline.before())))
-        .forEach(tracker::reported);
+    if (!found.isEmpty()) {
+      recount(found.get(found.size() - 1));
+    }
     while (!tracker.due(now).isEmpty()) {
-      Optional<MassDeletion> deletion = new DeletionJudge(keys, rule).examine(tracker, now);
-      if (deletion.isPresent()) {
-        ongoing = deletion;
-        found.add(deletion.get().toIncident(now));
-      }
+      new DeletionJudge(keys, rule).examine(tracker, now).ifPresent(found::add);
     }
   }
 
   /** A deletion is detected as soon as it is large enough, and may go on after that. */
   private void recount(MassDeletion first) {
-    Optional<DeclineTracker.Decline> decline =
-        tracker
-            .declineOf(first.group())
-            .filter(one -> one.before() <= first.before() && one.fallen() > first.keys());
-    if (decline.isPresent()) {
-      MassDeletion grown =
-          new MassDeletion(
-              first.group(),
-              first.before(),
-              decline.get().fallen(),
-              first.of(),
-              decline.get().prefix());
-      ongoing = Optional.of(grown);
-      found.set(found.size() - 1, grown.toIncident(found.get(found.size() - 1).at()));
-    }
+    tracker
+        .declineOf(first.group())
+        .filter(one -> one.before() < first.firstRemoval() && one.fallen() > first.keys())
+        .ifPresent(decline -> found.set(found.size() - 1, first.grownTo(decline)));
   }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 public record DeletionReports(Repository repository, Lineage lineage) {
   /** The description of a deletion that an older agent has only marked. */
-  static final String UNNAMED = "many keys were deleted";
+  private static final String UNNAMED = "many keys were deleted";
 
   private static final String INCIDENTS = "deletions";
   private static final String RULES = "deletion-rules";

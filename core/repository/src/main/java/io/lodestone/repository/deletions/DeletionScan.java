@@ -1,12 +1,10 @@
 package io.lodestone.repository.deletions;
 
-import com.google.common.collect.Comparators;
-import io.lodestone.repository.format.LogState;
+import com.google.protobuf.ByteString;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;
-import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,12 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /** Feeds the bases and the log of a lineage to a {@link DeletionReplay}. Confined to one thread. */
-record DeletionScan(RecoveryPointIndex index, DeletionReplay replay, BooleanSupplier isDone) {
-  private static final int OBJECTS_AHEAD = 4;
-
+record DeletionScan(RecoveryPointIndex index, DeletionReplay replay) {
   /** Reads what these consecutive ranges have after the replay's revision. */
   void run(List<RecoverableRange> ranges) throws IOException, InterruptedException {
     try (ScratchDirectory scratch =
@@ -27,7 +22,7 @@ record DeletionScan(RecoveryPointIndex index, DeletionReplay replay, BooleanSupp
       BackupKeys keys = keysOf(ranges.get(0), scratch);
       try {
         read(ranges.get(0), keys);
-        for (int i = 1; i < ranges.size() && !isDone.getAsBoolean(); i++) {
+        for (int i = 1; i < ranges.size(); i++) {
           RecoverableRange range = ranges.get(i);
           try (BackupKeys before = keys) {
             keys = keysOf(range, scratch);
@@ -52,33 +47,25 @@ record DeletionScan(RecoveryPointIndex index, DeletionReplay replay, BooleanSupp
 
   private LogStream open(long fromSeq, RecoverableRange range) {
     return new LogStream(
-        index.log(), fromSeq, range.lastSeq(), Optional.empty(), true, OBJECTS_AHEAD);
+        index.log(), fromSeq, range.lastSeq(), Optional.empty(), true, LogWalk.OBJECTS_AHEAD);
   }
 
   private void read(RecoverableRange range, BackupKeys keys)
       throws IOException, InterruptedException {
-    LogState base = range.base().state();
-    long from =
-        replay.revision() < base.revision()
-            ? range.base().seq()
-            : index.firstAbove(range, replay.revision()).orElse(range.lastSeq() + 1);
-    try (LogStream items = open(from, range)) {
-      long lastRow = 0;
-      for (StreamItem item = items.next();
-          !(item instanceof StreamItem.End) && !isDone.getAsBoolean();
-          item = items.next()) {
-        if (item instanceof RevisionRecord row && row.main() > replay.revision()) {
-          if (lastRow > replay.revision() && row.main() > lastRow) {
-            // Within a base, revisions have neither an end marker nor a time.
-            replay.complete(lastRow, Comparators.max(base.at(), replay.time()), keys);
+    LogWalk.Visitor visitor =
+        new LogWalk.Visitor() {
+          @Override
+          public void row(RevisionRecord row, ByteString key) {
+            replay.add(row);
           }
-          lastRow = row.main();
-          replay.add(row);
-        } else if (item instanceof StreamItem.Complete end && end.revision() >= replay.revision()) {
-          replay.complete(end.revision(), end.at(), keys);
-        }
-      }
-    }
+
+          @Override
+          public void complete(LogTime time) {
+            replay.complete(time.revision(), time.clusterTime(), keys);
+          }
+        };
+    new LogWalk(range, replay.revision(), index, ObjectStorage.DEFAULT, visitor)
+        .read(range, Long.MAX_VALUE);
     replay.examine(keys);
   }
 }

@@ -30,12 +30,11 @@ public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
    * Fixed, and not learned from the API servers' leases: a replay that begins just before a
    * deletion has seen none of those, and must still find the same incident as the agent.
    */
-  private static final List<String> ETCD_PREFIXES =
-      List.of(REGISTRY, OPENSHIFT_REGISTRY, OPENSHIFT_KINDS);
+  static final List<String> ETCD_PREFIXES = List.of(REGISTRY, OPENSHIFT_REGISTRY, OPENSHIFT_KINDS);
 
   private static final Set<String> TYPE_DIRECTORIES = Set.of("services", "oauth");
-  private static final String NAMESPACES = "namespaces";
-  private static final String DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
+  static final String NAMESPACES = "namespaces";
+  static final String DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
 
   /** More than any prefix, type and namespace have together. */
   private static final int EXAMINED_BYTES = 512;
@@ -77,8 +76,13 @@ public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
 
   /** The groups of a key; none if its deletion does not count. */
   static List<KeyGroup> of(ByteString key) {
+    return of(key, ETCD_PREFIXES);
+  }
+
+  /** The same, if Kubernetes keeps its objects below these prefixes. */
+  static List<KeyGroup> of(ByteString key, List<String> etcdPrefixes) {
     String text = text(key);
-    Optional<String> etcdPrefix = etcdPrefixOf(text);
+    Optional<String> etcdPrefix = etcdPrefixes.stream().filter(text::startsWith).findFirst();
     if (etcdPrefix.isPresent()) {
       return ofKubernetes(etcdPrefix.get(), text);
     }
@@ -92,10 +96,6 @@ public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
       }
     }
     return groups;
-  }
-
-  private static Optional<String> etcdPrefixOf(String key) {
-    return ETCD_PREFIXES.stream().filter(key::startsWith).findFirst();
   }
 
   private static List<KeyGroup> ofKubernetes(String etcdPrefix, String key) {
@@ -126,9 +126,18 @@ public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
     return grouped && parts.size() > 1 ? parts.get(0) + "/" + parts.get(1) : parts.get(0);
   }
 
-  /** Whether Kubernetes marks the object of this key by an update before it deletes it. */
-  static boolean isKubernetes(ByteString key) {
-    return etcdPrefixOf(text(key)).isPresent();
+  boolean isOfObjects() {
+    return kind == Kind.NAMESPACE || kind == Kind.KUBERNETES_TYPE;
+  }
+
+  /** For the type of namespaces or of CRDs, the group that is deleted with one of them. */
+  KeyGroup ownedBy(ByteString object) {
+    if (text(name).equals(etcdPrefix + NAMESPACES + "/")) {
+      return new KeyGroup(Kind.NAMESPACE, object, etcdPrefix);
+    }
+    List<String> type = Lists.reverse(Splitter.on('.').limit(2).splitToList(text(object)));
+    return new KeyGroup(
+        Kind.KUBERNETES_TYPE, bytes(etcdPrefix + String.join("/", type) + "/"), etcdPrefix);
   }
 
   /** The key of the object with whose deletion Kubernetes deletes this group. */
@@ -147,7 +156,7 @@ public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
   }
 
   /** For a type, its name as kubectl takes it, as in {@code certificates.cert-manager.io}. */
-  String resource() {
+  public String resource() {
     String type = type(etcdPrefix, text(name));
     return switch (type) {
       case "services/specs" -> "services";

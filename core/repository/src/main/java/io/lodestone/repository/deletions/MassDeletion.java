@@ -1,26 +1,68 @@
 package io.lodestone.repository.deletions;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.ShellWords;
 import io.lodestone.repository.Lineage;
-import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * A deletion that has taken a large share of some keys. It may still go on. Immutable.
  *
- * @param before the last revision that it has not touched
+ * @param together the groups that lost keys at the same time, with {@code group}
+ * @param firstRemoval the revision of the first tombstone that the alarm has counted
+ * @param revision that of the last one; {@link DeletionFinder#startOf} goes back from there
  * @param of how many keys the group had; 0 for a namespace
  * @param prefix what all deleted keys begin with
  */
-public record MassDeletion(KeyGroup group, long before, long keys, long of, ByteString prefix) {
+public record MassDeletion(
+    KeyGroup group,
+    Set<KeyGroup> together,
+    long firstRemoval,
+    long revision,
+    long keys,
+    long of,
+    ByteString prefix) {
+
+  public MassDeletion {
+    together = Set.copyOf(together);
+  }
+
+  static MassDeletion of(DeclineTracker.Decline decline, long keys, long of) {
+    return new MassDeletion(
+        decline.group(),
+        Set.of(decline.group()),
+        decline.before() + 1,
+        decline.revision(),
+        keys,
+        of,
+        decline.prefix());
+  }
+
+  MassDeletion with(Set<KeyGroup> others) {
+    return new MassDeletion(
+        group, Sets.union(together, others), firstRemoval, revision, keys, of, prefix);
+  }
+
+  MassDeletion grownTo(DeclineTracker.Decline decline) {
+    return new MassDeletion(
+        group, together, firstRemoval, revision, decline.fallen(), of, decline.prefix());
+  }
+
+  /** Whether a key is in one of its groups, or is the namespace or CRD of one. */
+  boolean concerns(ByteString key) {
+    return KeyGroup.of(key).stream().anyMatch(together::contains)
+        || together.stream().anyMatch(one -> one.owner().equals(Optional.of(key)));
+  }
 
   /** Returns the deletion as a lineage records it. */
-  public DeletionIncident toIncident(Instant at) {
+  public DeletionIncident toIncident(Deletion start) {
     String where = prefix.isEmpty() ? "" : " that begin with " + KeyText.of(prefix);
     return new DeletionIncident(
-        before,
-        at,
+        start.before(),
+        start.at(),
         switch (group.kind()) {
           case ALL, PREFIX, DEEP_PREFIX -> keys + " keys" + where + " were deleted";
           case KUBERNETES_TYPE, NAMESPACE -> describe();
@@ -41,10 +83,14 @@ public record MassDeletion(KeyGroup group, long before, long keys, long of, Byte
   /**
    * The command line that brings the keys back, for a cluster that the settings name. Whoever may
    * write a key chooses a part of it, and a person pastes it into a shell.
+   *
+   * @param start empty if the backup does not have the deletion yet
    */
-  public String command(String cluster, Lineage lineage) {
+  public String command(String cluster, Lineage lineage, Optional<Deletion> start) {
+    String at =
+        start.map(known -> Long.toString(known.before())).orElse("'before the last mass deletion'");
     String point =
-        " --cluster " + ShellWords.quote(cluster) + " --lineage " + lineage + " --at " + before;
+        " --cluster " + ShellWords.quote(cluster) + " --lineage " + lineage + " --at " + at;
     String name = KeyText.of(group.name());
     String restoreKeys = "lodestone restore keys " + ShellWords.quote("--prefix=" + name) + point;
     String source =

@@ -1,48 +1,138 @@
 package io.lodestone.repository.deletions;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.lodestone.json.JsonMappers;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The {@code creationTimestamp} and {@code deletionTimestamp} of a Kubernetes object, in seconds
- * since the epoch. Immutable.
+ * since the epoch. Any client may write any bytes below Kubernetes' prefix, so a value that cannot
+ * be parsed is no error. Immutable.
  */
 record ObjectTimestamps(long createdSeconds, Optional<Long> deletedSeconds) {
   private static final ByteString MAGIC = ByteString.copyFromUtf8("k8s\0");
+  private static final JsonFactory JSON = JsonMappers.plain().getFactory();
+  private static final Set<String> UNINSTALLED = Set.of("uninstalling", "uninstalled");
 
-  // The field numbers in runtime.Unknown, any object, ObjectMeta and Time.
+  // The field numbers in runtime.Unknown, any object, ObjectMeta, LeaseSpec and Time.
   private static final int RAW = 2;
   private static final int METADATA = 1;
+  private static final int SPEC = 2;
   private static final int CREATION = 8;
   private static final int DELETION = 9;
+  private static final int LABELS = 11;
+  private static final int RENEWAL = 4;
   private static final int SECONDS = 1;
 
-  /** Returns empty unless the value is an object in Kubernetes' unencrypted protobuf encoding. */
+  /** Returns empty unless the value is an unencrypted object, in protobuf or JSON. */
   static Optional<ObjectTimestamps> parse(ByteString value) {
-    if (!value.startsWith(MAGIC)) {
+    try {
+      if (!value.startsWith(MAGIC)) {
+        return parseJson(value);
+      }
+      ByteString metadata = field(object(value), METADATA);
+      Optional<Long> deleted = seconds(field(metadata, DELETION));
+      return seconds(field(metadata, CREATION))
+          .map(created -> new ObjectTimestamps(created, deleted));
+    } catch (IOException | DateTimeException e) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the {@code renewTime} of a Lease. */
+  static Optional<Instant> renewal(ByteString lease) {
     try {
-      UnknownFieldSet envelope = UnknownFieldSet.parseFrom(value.substring(MAGIC.size()));
-      UnknownFieldSet metadata = child(child(envelope, RAW), METADATA);
-      Optional<Long> deleted = seconds(child(metadata, DELETION));
-      return seconds(child(metadata, CREATION))
-          .map(created -> new ObjectTimestamps(created, deleted));
-    } catch (InvalidProtocolBufferException e) {
-      return Optional.empty(); // Any client may write any bytes below Kubernetes' prefix.
+      return seconds(field(field(object(lease), SPEC), RENEWAL)).map(Instant::ofEpochSecond);
+    } catch (IOException | DateTimeException e) {
+      return Optional.empty();
     }
   }
 
-  private static UnknownFieldSet child(UnknownFieldSet message, int field)
-      throws InvalidProtocolBufferException {
-    List<ByteString> values = message.getField(field).getLengthDelimitedList();
-    return UnknownFieldSet.parseFrom(values.isEmpty() ? ByteString.EMPTY : values.get(0));
+  /** Returns whether the Secret of a Helm release says that {@code helm uninstall} has begun. */
+  static boolean isUninstalledRelease(ByteString secret) {
+    try {
+      for (ByteString label : fields(field(object(secret), METADATA), LABELS)) {
+        if (field(label, 1).toStringUtf8().equals("status")) {
+          return UNINSTALLED.contains(field(label, 2).toStringUtf8());
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
-  private static Optional<Long> seconds(UnknownFieldSet time) {
-    return time.getField(SECONDS).getVarintList().stream().filter(value -> value > 0).findFirst();
+  private static Optional<ObjectTimestamps> parseJson(ByteString value) throws IOException {
+    try (JsonParser json = JSON.createParser(value.newInput())) {
+      boolean found = false;
+      if (json.nextToken() == JsonToken.START_OBJECT) {
+        while (!found && json.nextToken() == JsonToken.FIELD_NAME) {
+          found = json.currentName().equals("metadata");
+          if (json.nextToken() != JsonToken.START_OBJECT || !found) {
+            json.skipChildren();
+          }
+        }
+      }
+      return found ? parseMetadata(json) : Optional.empty();
+    }
+  }
+
+  private static Optional<ObjectTimestamps> parseMetadata(JsonParser json) throws IOException {
+    Optional<Long> created = Optional.empty();
+    Optional<Long> deleted = Optional.empty();
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      String name = json.currentName();
+      if (json.nextToken() != JsonToken.VALUE_STRING) {
+        json.skipChildren();
+      } else if (name.equals("creationTimestamp")) {
+        created = Optional.of(Instant.parse(json.getText()).getEpochSecond());
+      } else if (name.equals("deletionTimestamp")) {
+        deleted = Optional.of(Instant.parse(json.getText()).getEpochSecond());
+      }
+    }
+    return created.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new ObjectTimestamps(created.get(), deleted));
+  }
+
+  private static ByteString object(ByteString value) throws IOException {
+    return value.startsWith(MAGIC) ? field(value.substring(MAGIC.size()), RAW) : ByteString.EMPTY;
+  }
+
+  private static ByteString field(ByteString message, int number) throws IOException {
+    return fields(message, number).stream().findFirst().orElse(ByteString.EMPTY);
+  }
+
+  private static List<ByteString> fields(ByteString message, int number) throws IOException {
+    List<ByteString> found = new ArrayList<>();
+    CodedInputStream in = message.newCodedInput();
+    in.enableAliasing(true);
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      if (tag == (number << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
+        found.add(in.readBytes());
+      } else {
+        in.skipField(tag);
+      }
+    }
+    return found;
+  }
+
+  private static Optional<Long> seconds(ByteString time) throws IOException {
+    CodedInputStream in = time.newCodedInput();
+    return in.readTag() == SECONDS << 3
+        ? Optional.of(in.readInt64())
+            .filter(seconds -> seconds > 0 && seconds < Long.MAX_VALUE / 1_000_000)
+        : Optional.empty();
   }
 }

@@ -1,17 +1,23 @@
 package io.lodestone.repository.moments;
 
 import com.google.common.collect.Lists;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.deletions.DeletedSelection;
 import io.lodestone.repository.deletions.DeletionHistory;
 import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
+import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.Origins;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -36,7 +42,7 @@ public final class MomentFinder {
   /** The newest point, then the others, the latest first. */
   public List<RecoveryMoment> all() throws IOException, InterruptedException {
     List<RecoveryMoment> moments = new ArrayList<>(losses());
-    moments.addAll(massDeletions());
+    moments.addAll(massDeletions().moments());
     for (Lineage lineage : ancestry()) {
       Map<Long, String> reported = new DeletionReports(repository, lineage).descriptions();
       for (Mark mark : repository.marks(lineage)) {
@@ -49,7 +55,7 @@ public final class MomentFinder {
                 RecoveryMoment.Kind.MARK,
                 lineage,
                 mark.revision(),
-                mark.markedAt(),
+                timeOf(lineage, mark),
                 mark.until().isPresent()
                     ? "before "
                         + reported.getOrDefault(
@@ -86,15 +92,46 @@ public final class MomentFinder {
         .map(tail -> new RecoveryMoment(kind, lineage, tail.revision(), tail.at(), text));
   }
 
-  /** The last mass deletion and some before it, oldest first. */
-  public List<RecoveryMoment> massDeletions() throws IOException, InterruptedException {
+  /** The last mass deletion and some before it, oldest first, and what is uncertain in the last. */
+  public record MassDeletions(List<RecoveryMoment> moments, List<String> doubts) {}
+
+  public MassDeletions massDeletions() throws IOException, InterruptedException {
     for (Lineage lineage : ancestry()) {
-      List<DeletionIncident> found = new DeletionHistory(repository, lineage).find(0);
+      List<DeletionHistory.Found> found = new DeletionHistory(repository, lineage).find(0);
       if (!found.isEmpty()) {
-        return found.stream().map(deletion -> moment(lineage, deletion)).toList();
+        return new MassDeletions(
+            found.stream().map(one -> moment(lineage, one.incident())).toList(),
+            found.get(found.size() - 1).doubts());
       }
     }
-    return List.of();
+    return new MassDeletions(List.of(), List.of());
+  }
+
+  /** Searches the current lineage for a deletion of some keys, and then its predecessors. */
+  public Optional<StateBeforeDeletion> beforeDeletion(DeletedSelection selection, Path spool)
+      throws IOException, InterruptedException {
+    for (Lineage lineage : ancestry()) {
+      Optional<StateBeforeDeletion> found =
+          StateBeforeDeletion.find(repository, lineage, selection, spool);
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A mark may be set long after its revision. Its own time stands in if the log is damaged. */
+  private Instant timeOf(Lineage lineage, Mark mark) throws IOException {
+    try {
+      return repository
+          .source(lineage)
+          .recoveryPoints()
+          .timeOf(mark.revision())
+          .orElse(mark.markedAt());
+    } catch (LodestoneException e) {
+      Damage unused = Damage.orRethrow(e);
+      return mark.markedAt();
+    }
   }
 
   private static RecoveryMoment moment(Lineage lineage, DeletionIncident deletion) {

@@ -316,6 +316,23 @@ public final class RecoveryPointIndex {
     return lastOfObject(above);
   }
 
+  /** When a revision was captured; empty if the backup does not have it. */
+  public Optional<Instant> timeOf(long revision) throws IOException {
+    Optional<RecoverableRange> range = findCovering(revision);
+    if (range.isEmpty() || revision <= range.get().base().state().revision()) {
+      return range.map(known -> known.base().state().at());
+    }
+    try (EntryContentStream content =
+        new EntryContentStream(log, log.read(lastNeeded(range.get(), revision)))) {
+      for (Optional<StreamItem> i = content.next(); i.isPresent(); i = content.next()) {
+        if (i.get() instanceof Complete mark && mark.revision() >= revision) {
+          return Optional.of(mark.at());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   /** The last entry that the object with entry {@code seq} stands for. */
   private long lastOfObject(long seq) throws IOException {
     return log.readableHeader(seq).map(EntryHeader::seq).orElse(seq);

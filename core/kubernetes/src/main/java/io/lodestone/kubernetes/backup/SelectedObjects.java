@@ -1,0 +1,290 @@
+package io.lodestone.kubernetes.backup;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.kubernetes.backup.ObjectScopes.Part;
+import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.kubernetes.resource.BuiltInTypes;
+import io.lodestone.kubernetes.resource.KeyLayout;
+import io.lodestone.kubernetes.resource.LabelSelector;
+import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.kubernetes.resource.ObjectSelection;
+import io.lodestone.kubernetes.resource.ObjectSelection.ObjectPattern;
+import io.lodestone.kubernetes.resource.ResourceType;
+import io.lodestone.kubernetes.resource.UnknownTypeException;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.deletions.DeletedSelection;
+import io.lodestone.repository.deletions.Deletion;
+import io.lodestone.repository.deletions.DeletionChoice;
+import io.lodestone.repository.deletions.DeletionScope;
+import io.lodestone.repository.deletions.KeyGroup;
+import io.lodestone.repository.deletions.ObjectStorage;
+import io.lodestone.repository.deletions.StateBeforeDeletion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The objects that a query selects, at the point that a person means. Before a deletion, that is
+ * the deletion of these objects, whatever else was deleted since. Confined to one thread.
+ */
+public final class SelectedObjects implements AutoCloseable {
+  private final Lineage lineage;
+  private final ClusterObjects cluster;
+  private final ObjectSelection selection;
+  private final Optional<StateBeforeDeletion> deleted;
+
+  private SelectedObjects(
+      Lineage lineage,
+      ClusterObjects cluster,
+      ObjectSelection selection,
+      Optional<StateBeforeDeletion> deleted) {
+    this.lineage = lineage;
+    this.cluster = cluster;
+    this.selection = selection;
+    this.deleted = deleted;
+  }
+
+  /**
+   * A backup to select from. The resolver's warnings say which deletion was found.
+   *
+   * @param spool the folder for temporary files
+   */
+  public record Source(
+      Repository repository,
+      LineageResolver resolver,
+      KeyLayout layout,
+      StorageCodec codec,
+      Path spool) {
+
+    /** What {@code DeletionFinder} must know of this cluster's objects. */
+    public ObjectStorage storage() {
+      return scopes().storage();
+    }
+
+    /** The objects to show. */
+    public SelectedObjects toRead(ObjectQuery query, RecoveryTarget target) throws IOException {
+      Optional<SelectedObjects> found = beforeOwnDeletion(query, target);
+      return found.isPresent() ? found.get() : at(resolver.toRead(target), query);
+    }
+
+    /** The objects to restore. Without a point, what is gone is taken from before its deletion. */
+    public SelectedObjects toRestore(ObjectQuery query, RecoveryTarget target) throws IOException {
+      Optional<SelectedObjects> found = beforeOwnDeletion(query, target);
+      if (found.isPresent()) {
+        return found.get();
+      }
+      RepositorySource point = resolver.toRestore(target);
+      if (target.equals(RecoveryTarget.NEWEST)) {
+        try (SelectedObjects newest = at(point, query)) {
+          found = search(query, newest, DeletionChoice.LAST, part -> isGone(part, newest.cluster));
+        }
+      }
+      return found.isPresent() ? found.get() : at(point, query);
+    }
+
+    /** The objects before one of their deletions; empty if the backup has no such deletion. */
+    public Optional<SelectedObjects> before(ObjectQuery query, DeletionChoice choice)
+        throws IOException {
+      try (SelectedObjects newest = at(repository.source(resolver.current()), query)) {
+        return search(query, newest, choice, part -> true);
+      }
+    }
+
+    private Optional<SelectedObjects> beforeOwnDeletion(ObjectQuery query, RecoveryTarget target)
+        throws IOException {
+      if (target.deletion().isEmpty()) {
+        return Optional.empty();
+      }
+      return resolver.orWholeCluster(
+          () -> {
+            try {
+              return before(query, target.deletion().get());
+            } catch (UnknownTypeException e) {
+              // The short names of a CRD are gone with it, but the cluster's own point has them.
+              try (SelectedObjects then = at(resolver.toRead(target), query)) {
+                return search(query, then, target.deletion().get(), part -> true);
+              }
+            }
+          });
+    }
+
+    private Optional<SelectedObjects> search(
+        ObjectQuery query, SelectedObjects known, DeletionChoice choice, PartTest isDeleted)
+        throws IOException {
+      List<ObjectPattern> definitions = lostDefinitions(known.selection);
+      List<DeletionScope> deleted = new ArrayList<>();
+      List<DeletionScope> present = new ArrayList<>();
+      for (Part part : scopes().parts(known.selection.and(definitions))) {
+        (isDeleted.test(part) ? deleted : present).add(scopes().scope(part));
+      }
+      Optional<StateBeforeDeletion> found =
+          resolver.beforeDeletion(new DeletedSelection(deleted, present, choice), spool);
+      if (found.isEmpty()) {
+        return Optional.empty();
+      }
+      try {
+        StateBeforeDeletion state = found.get();
+        return Optional.of(
+            open(state.lineage(), state.contents(), state.state(), query, definitions, found));
+      } catch (IOException | RuntimeException e) {
+        found.get().close();
+        throw e;
+      }
+    }
+
+    /** Objects cannot come back without their CRD. */
+    private List<ObjectPattern> lostDefinitions(ObjectSelection selection) throws IOException {
+      List<ObjectPattern> lost = new ArrayList<>();
+      for (ObjectPattern pattern : selection.patterns()) {
+        Optional<ObjectRef> definition =
+            pattern.type().filter(ResourceType::isCustom).map(ResourceType::definition);
+        if (definition.isPresent()
+            && !selection.named().contains(definition.get())
+            && !repository
+                .contents(resolver.current(), spool)
+                .newest()
+                .has(layout.key(definition.get()))) {
+          lost.add(ObjectPattern.of(definition.get()));
+        }
+      }
+      return lost.stream().distinct().toList();
+    }
+
+    /** A namespace or CRD counts as gone as soon as Kubernetes has begun to delete it. */
+    private static boolean isGone(Part part, ClusterObjects newest) throws IOException {
+      ObjectSelection named =
+          part.head()
+              .map(
+                  head ->
+                      new ObjectSelection(
+                          List.of(ObjectPattern.of(head)), LabelSelector.EVERYTHING))
+              .orElse(part.objects());
+      AtomicBoolean exists = new AtomicBoolean();
+      List<ObjectRef> missing =
+          newest.list(
+              named,
+              object ->
+                  exists.compareAndSet(
+                      false, !object.json().path("metadata").hasNonNull("deletionTimestamp")));
+      return !missing.isEmpty() || !exists.get();
+    }
+
+    private SelectedObjects at(RepositorySource point, ObjectQuery query) throws IOException {
+      BackupContents contents = repository.contents(point.lineage(), spool);
+      BackupState state =
+          point.until().isPresent() ? contents.at(point.until().getAsLong()) : contents.newest();
+      return open(point.lineage(), contents, state, query, List.of(), Optional.empty());
+    }
+
+    private SelectedObjects open(
+        Lineage lineage,
+        BackupContents contents,
+        BackupState state,
+        ObjectQuery query,
+        List<ObjectPattern> more,
+        Optional<StateBeforeDeletion> deleted)
+        throws IOException {
+      ClusterObjects cluster = new KubernetesBackup(contents, layout, codec).at(state);
+      try {
+        return new SelectedObjects(
+            lineage, cluster, query.resolve(cluster.customTypes()).and(more), deleted);
+      } catch (IOException | RuntimeException e) {
+        cluster.close();
+        throw e;
+      }
+    }
+
+    private ObjectScopes scopes() {
+      return new ObjectScopes(layout, codec);
+    }
+  }
+
+  private interface PartTest {
+    boolean test(Part part) throws IOException;
+  }
+
+  /** The query that selects what a deletion has taken; empty unless it took objects. */
+  public static Optional<ObjectQuery> queryFor(Deletion deletion, KeyLayout layout) {
+    Optional<KeyGroup> objects =
+        deletion.objects().filter(group -> group.etcdPrefix().equals(layout.prefix()));
+    if (objects.isEmpty()) {
+      return Optional.empty();
+    }
+    KeyGroup group = objects.get();
+    Optional<ObjectRef> only =
+        layout
+            .parse(deletion.prefix())
+            .filter(ref -> deletion.keys() == 1 && !deletion.withOwner());
+    if (only.isPresent()) {
+      Optional<String> namespace = Optional.of(only.get().namespace()).filter(n -> !n.isEmpty());
+      return Optional.of(query(only.get().typeAndName(), namespace, false));
+    }
+    if (group.kind() == KeyGroup.Kind.NAMESPACE) {
+      return Optional.of(query("ns/" + KeyText.of(group.name()), Optional.empty(), true));
+    }
+    return Optional.of(
+        deletion.withOwner()
+            ? query("crd/" + group.resource(), Optional.empty(), true)
+            : query(group.resource(), Optional.empty(), false));
+  }
+
+  private static ObjectQuery query(String name, Optional<String> namespace, boolean withContents) {
+    return new ObjectQuery(List.of(name), namespace, false, withContents, LabelSelector.EVERYTHING);
+  }
+
+  public Lineage lineage() {
+    return lineage;
+  }
+
+  public ClusterObjects cluster() {
+    return cluster;
+  }
+
+  public ObjectSelection selection() {
+    return selection;
+  }
+
+  /** The deletions from before which the objects are taken; none for any other point. */
+  public List<Deletion> deletions() {
+    return deleted.map(StateBeforeDeletion::deletions).orElse(List.of());
+  }
+
+  /** The namespaces and CRDs that are selected without any of their objects. */
+  public List<ObjectRef> ownersWithoutContents() {
+    return selection.named().stream()
+        .filter(
+            ref ->
+                ref.type().equals(BuiltInTypes.NAMESPACES)
+                    ? selection.patterns().stream().noneMatch(one -> isIn(one, ref.name()))
+                    : ref.type().equals(BuiltInTypes.DEFINITIONS)
+                        && selection.patterns().stream().noneMatch(one -> isOf(one, ref.name())))
+        .toList();
+  }
+
+  private static boolean isIn(ObjectPattern pattern, String namespace) {
+    return pattern.namespace().equals(namespace);
+  }
+
+  private static boolean isOf(ObjectPattern pattern, String definition) {
+    return pattern.type().map(ResourceType::qualifiedName).equals(Optional.of(definition));
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (cluster) {
+      if (deleted.isPresent()) {
+        deleted.get().close();
+      }
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.lodestone.repository.deletions;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.mvccpb.KeyValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Keys whose deletion is searched for as one event: a key, some prefixes, or a namespace with its
+ * objects. Immutable.
+ *
+ * @param range has all the keys
+ * @param head the key that stands for all of them, such as that of a namespace
+ * @param wanted if present, a deletion counts only if one of its rows passes this
+ */
+public record DeletionScope(
+    KeyRange range,
+    Predicate<ByteString> keys,
+    Optional<ByteString> head,
+    Optional<Predicate<KeyValue>> wanted,
+    ObjectStorage storage) {
+
+  public static DeletionScope ofKey(ByteString key) {
+    return ofKey(key, ObjectStorage.DEFAULT);
+  }
+
+  public static DeletionScope ofKey(ByteString key, ObjectStorage storage) {
+    return new DeletionScope(
+        KeyRange.single(key), key::equals, Optional.of(key), Optional.empty(), storage);
+  }
+
+  /** The keys below any of these prefixes. The expiry of a lease is no deletion there. */
+  public static DeletionScope ofPrefixes(List<ByteString> prefixes) {
+    return new DeletionScope(
+        KeyRange.prefix(
+            prefixes.stream().reduce(DeletionScope::commonPrefix).orElse(ByteString.EMPTY)),
+        key -> prefixes.stream().anyMatch(key::startsWith),
+        Optional.empty(),
+        Optional.of(row -> row.getLease() == 0),
+        ObjectStorage.DEFAULT);
+  }
+
+  static DeletionScope of(Predicate<ByteString> keys, ByteString prefix, ObjectStorage storage) {
+    return new DeletionScope(
+        KeyRange.prefix(prefix), keys, Optional.empty(), Optional.empty(), storage);
+  }
+
+  static ByteString commonPrefix(ByteString one, ByteString other) {
+    int length = 0;
+    while (length < Math.min(one.size(), other.size())
+        && one.byteAt(length) == other.byteAt(length)) {
+      length++;
+    }
+    return one.substring(0, length);
+  }
+
+  boolean contains(ByteString key) {
+    return range.contains(key) && keys.test(key);
+  }
+
+  /** Pods and keys with a lease come and go all day. They count only if nothing else is named. */
+  boolean countsRoutineDeletions() {
+    return range.isSingle() || storage.isTransient(range.start());
+  }
+}
