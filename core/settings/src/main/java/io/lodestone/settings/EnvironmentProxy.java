@@ -29,11 +29,7 @@ public record EnvironmentProxy(UnaryOperator<String> environment) {
    *     is meant for TLS
    */
   public Optional<HttpProxy> find(URI uri) {
-    // URI does not recognize a host with an underscore, as containers have them.
-    String host =
-        Objects.requireNonNullElse(uri.getHost(), uri.getAuthority().replaceFirst(":[0-9]*$", ""))
-            .toLowerCase(Locale.ROOT);
-    if (exemptHosts().stream().anyMatch(host::matches)) {
+    if (exemptHosts(List.of(uri)).stream().anyMatch(host(uri)::matches)) {
       return Optional.empty();
     }
     Optional<HttpProxy> proxy = forScheme(uri.getScheme());
@@ -90,14 +86,37 @@ public record EnvironmentProxy(UnaryOperator<String> environment) {
         text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
-  /** Regular expressions for the hosts in {@code NO_PROXY} and their subdomains, in lower case. */
-  public List<String> exemptHosts() {
-    return Stream.of(variable("NO_PROXY").toLowerCase(Locale.ROOT).split(",", -1))
-        .map(String::strip)
-        .filter(entry -> !entry.isEmpty())
+  /**
+   * Regular expressions for the hosts in {@code NO_PROXY} and their subdomains, in lower case.
+   *
+   * @param servers those that may be contacted; they are added if their address is in a network of
+   *     {@code NO_PROXY}
+   */
+  public List<String> exemptHosts(List<URI> servers) {
+    List<String> entries =
+        Stream.of(variable("NO_PROXY").toLowerCase(Locale.ROOT).split(",", -1))
+            .map(String::strip)
+            .filter(entry -> !entry.isEmpty())
+            .toList();
+    List<IpNetwork> networks =
+        entries.stream().map(IpNetwork::parse).flatMap(Optional::stream).toList();
+    Stream<String> addresses =
+        servers.stream()
+            .map(EnvironmentProxy::host)
+            .filter(host -> networks.stream().anyMatch(network -> network.contains(host)))
+            // Some clients leave out the brackets of an IPv6 address.
+            .flatMap(host -> Stream.of(host, host.replaceAll("[\\[\\]]", "")));
+    return Stream.concat(entries.stream(), addresses)
         .map(entry -> entry.replaceFirst("^\\*?\\.", ""))
         .map(entry -> "(.*\\.)?" + entry.replaceAll("[^\\w*]", "\\\\$0").replace("*", ".*"))
         .toList();
+  }
+
+  /** The host in lower case. URI does not recognize one with an underscore, as containers have. */
+  public static String host(URI uri) {
+    return Objects.requireNonNullElse(
+            uri.getHost(), uri.getAuthority().replaceFirst(":[0-9]*$", ""))
+        .toLowerCase(Locale.ROOT);
   }
 
   private String variable(String name) {

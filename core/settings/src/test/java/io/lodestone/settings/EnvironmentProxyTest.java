@@ -41,7 +41,23 @@ final class EnvironmentProxyTest {
     "a.b, axb, false",
     "10.*, 10.0.0.1, true",
     "my_minio, my_minio, true",
-    "[::1], [::1], true"
+    "[::1], [::1], true",
+    "::1, [0:0::1], true",
+    "'a, 10.0.0.0/8', 10.255.0.20, true",
+    "10.0.0.0/8, 11.0.0.1, false",
+    "172.16.0.0/12, 172.31.255.255, true",
+    "172.16.0.0/12, 172.32.0.0, false",
+    "10.1.2.3/16, 10.1.9.9, true",
+    "10.0.0.1/32, 10.0.0.2, false",
+    "0.0.0.0/0, 192.0.2.1, true",
+    "0.0.0.0/0, [fd00::1], false",
+    "127.0.0.0/8, localhost, false",
+    "10.0.0.0/8, 10.0.0.1.example, false",
+    "10.0.0.0/33, 10.0.0.0, false",
+    "300.0.0.0/8, 44.0.0.1, false",
+    "FD00::/8, [fd12::1], true",
+    "fd00::/8, [fe00::1], false",
+    ":::/8, [::1], false"
   })
   void matchesExemptHosts(String exempt, String host, boolean isExempt) {
     assertThat(find("proxy:3128", exempt, host).isEmpty()).isEqualTo(isExempt);

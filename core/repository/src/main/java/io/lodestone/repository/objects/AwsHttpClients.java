@@ -5,6 +5,7 @@ import io.lodestone.settings.HttpProxy;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.MachineTrust;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
@@ -39,7 +40,9 @@ public final class AwsHttpClients implements SdkHttpService {
    */
   @Override
   public Apache5HttpClient.Builder createHttpClientBuilder() {
-    return builder(Optional.empty(), proxy("https").or(() -> proxy("http")));
+    return builder(
+        Optional.empty(),
+        proxy("https", configuredEndpoints()).or(() -> proxy("http", configuredEndpoints())));
   }
 
   /**
@@ -49,7 +52,43 @@ public final class AwsHttpClients implements SdkHttpService {
    * @param endpoint empty for AWS itself
    */
   public static Apache5HttpClient.Builder forBucket(Optional<Path> caFile, Optional<URI> endpoint) {
-    return builder(caFile, proxy(endpoint.map(URI::getScheme).orElse("https")));
+    return builder(caFile, proxyOfBucket(endpoint));
+  }
+
+  /** Whether a client from {@link #forBucket} sends its requests to a proxy. */
+  public static boolean usesProxy(Optional<URI> endpoint) {
+    String host =
+        endpoint
+            .or(() -> endpointIn("AWS_ENDPOINT_URL_S3"))
+            .or(() -> endpointIn("AWS_ENDPOINT_URL"))
+            .map(EnvironmentProxy::host)
+            .orElse("s3.amazonaws.com");
+    return proxyOfBucket(endpoint)
+        .filter(proxy -> proxy.nonProxyHosts().stream().noneMatch(host::matches))
+        .isPresent();
+  }
+
+  private static Optional<ProxyConfiguration> proxyOfBucket(Optional<URI> endpoint) {
+    return proxy(
+        endpoint.map(URI::getScheme).orElse("https"),
+        endpoint.map(List::of).orElseGet(AwsHttpClients::configuredEndpoints));
+  }
+
+  /** The SDK exempts only names from a proxy, so the networks of NO_PROXY are applied to these. */
+  private static List<URI> configuredEndpoints() {
+    return ClientEnvironment.variables().keySet().stream()
+        .filter(name -> name.startsWith("AWS_ENDPOINT_URL"))
+        .flatMap(name -> endpointIn(name).stream())
+        .toList();
+  }
+
+  private static Optional<URI> endpointIn(String variable) {
+    try {
+      return Optional.of(new URI(ClientEnvironment.variables().getOrDefault(variable, "").strip()))
+          .filter(url -> url.getAuthority() != null);
+    } catch (URISyntaxException e) {
+      return Optional.empty(); // The SDK reports it, if it needs that endpoint.
+    }
   }
 
   private static Apache5HttpClient.Builder builder(
@@ -61,7 +100,7 @@ public final class AwsHttpClients implements SdkHttpService {
   }
 
   /** The JVM's properties win over the variables. */
-  private static Optional<ProxyConfiguration> proxy(String scheme) {
+  private static Optional<ProxyConfiguration> proxy(String scheme, List<URI> servers) {
     ProxyConfiguration jvm = withoutDefaults().useSystemPropertyValues(true).scheme(scheme).build();
     if (jvm.host() != null) {
       Set<String> exempt = new HashSet<>();
@@ -79,7 +118,7 @@ public final class AwsHttpClients implements SdkHttpService {
       boolean preemptive = !variables.asksForTls(scheme);
       return variables
           .forScheme(scheme)
-          .map(proxy -> configure(proxy, variables.exemptHosts(), preemptive));
+          .map(proxy -> configure(proxy, variables.exemptHosts(servers), preemptive));
     } catch (InvalidConfigException e) {
       LOG.atWarn().addKeyValue("reason", e.getMessage()).log("connecting without a proxy");
       return Optional.empty();

@@ -46,6 +46,10 @@ public final class FallbackProxySelector extends ProxySelector {
         .orElseGet(() -> ofJvm(uri));
   }
 
+  public boolean usesProxy(URI uri) {
+    return !select(uri).equals(DIRECT);
+  }
+
   /** The value of {@link HttpProxy#LOGIN_HEADER} for the proxy that {@link #select} chooses. */
   public Optional<String> authorization(URI uri) {
     return fallback(uri).flatMap(HttpProxy::authorization);

@@ -5,6 +5,8 @@ import io.lodestone.settings.HttpProxy;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** Explains the failures that all object stores with an HTTP interface have in common. */
@@ -17,7 +19,24 @@ public final class ServerFailures {
   private static final int VERSION_NOT_SUPPORTED = 505;
   private static final int INSUFFICIENT_STORAGE = 507;
 
+  /** The messages of OkHttp and of the JDK's client, which have no exception class for it. */
+  private static final Pattern REFUSED_TUNNEL =
+      Pattern.compile("(?:response code for CONNECT|Tunnel failed, got): ([0-9]{3})");
+
+  private static final String PROXY_HINT =
+      "allow the store's host in the proxy of HTTPS_PROXY or HTTP_PROXY; or bypass it, by adding the host or its network to NO_PROXY";
+
   private ServerFailures() {}
+
+  /** The failure to throw for a 403 that came through a proxy, and has no mark of the store. */
+  public static RefusedStoreException refusedByProxy(String action, Throwable cause) {
+    return new RefusedStoreException(
+        "cannot "
+            + action
+            + ": the answer 403 seems to come from the proxy, and not from the store",
+        PROXY_HINT,
+        cause);
+  }
 
   /**
    * The failure to throw for an error response after which the same request may succeed.
@@ -56,6 +75,16 @@ public final class ServerFailures {
     if (causes.stream().anyMatch(ServerFailures::isRefusedProxyLogin)) {
       return new UnreachableStoreException(
           "cannot " + action + ": the proxy wants a valid login", HttpProxy.LOGIN_HINT, cause);
+    }
+    Optional<String> tunnel =
+        causes.stream()
+            .flatMap(
+                failure -> REFUSED_TUNNEL.matcher(String.valueOf(failure.getMessage())).results())
+            .map(refusal -> refusal.group(1))
+            .findFirst();
+    if (tunnel.isPresent()) {
+      return new UnreachableStoreException(
+          "cannot " + action + ": the proxy answered " + tunnel.get(), PROXY_HINT, cause);
     }
     return new UnreachableStoreException(
         "cannot " + action + ": the server does not answer (" + cause.getMessage() + ")",

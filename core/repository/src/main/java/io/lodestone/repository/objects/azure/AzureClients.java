@@ -66,6 +66,10 @@ final class AzureClients {
     return client;
   }
 
+  boolean usesProxy() {
+    return proxies.usesProxy(URI.create(account.endpoint()));
+  }
+
   private BlobContainerClient build(String keyOrSignature) {
     BlobContainerClientBuilder builder =
         new BlobContainerClientBuilder()

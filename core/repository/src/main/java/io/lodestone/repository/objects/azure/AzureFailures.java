@@ -27,6 +27,11 @@ final class AzureFailures {
     return response.getStatusCode() == 404 && code(response).equals("BlobNotFound");
   }
 
+  /** Azure gives each refusal an error code. */
+  static boolean isForeignRefusal(HttpResponse response) {
+    return response.getStatusCode() == 403 && code(response).isEmpty();
+  }
+
   static boolean isAlreadyExists(HttpResponse response) {
     return code(response).equals("BlobAlreadyExists") || code(response).equals("ConditionNotMet");
   }

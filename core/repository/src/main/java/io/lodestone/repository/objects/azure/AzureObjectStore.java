@@ -217,6 +217,9 @@ final class AzureObjectStore implements ObjectStore {
       if (expected.test(e.getResponse())) {
         return Optional.empty();
       }
+      if (AzureFailures.isForeignRefusal(e.getResponse()) && clients.usesProxy()) {
+        throw ServerFailures.refusedByProxy(action + " in " + location(), null);
+      }
       throw AzureFailures.refused(action + " in " + location(), e.getResponse());
     } catch (LodestoneException e) {
       throw e;

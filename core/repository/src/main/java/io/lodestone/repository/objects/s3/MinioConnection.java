@@ -17,6 +17,7 @@ import io.minio.credentials.Provider;
 import io.minio.errors.MinioException;
 import java.io.InputStream;
 import java.net.Proxy;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,9 @@ final class MinioConnection {
   private static final long CONNECT_TIMEOUT_MILLIS = 5_000;
   private static final long TRANSFER_TIMEOUT_MILLIS = 60_000;
 
+  private final FallbackProxySelector proxies =
+      new FallbackProxySelector(ClientEnvironment.variables());
+  private final URI server;
   private final MinioClient client;
   private final MinioAsyncClient uploads;
 
@@ -47,8 +51,9 @@ final class MinioConnection {
    *     user may do
    */
   MinioConnection(BucketAddress address, Provider provider, Optional<String> region) {
-    String endpoint = address.endpoint().orElseThrow().toString();
-    OkHttpClient http = http(address);
+    server = address.endpoint().orElseThrow();
+    String endpoint = server.toString();
+    OkHttpClient http = http(address, proxies);
     MinioClient.Builder usual =
         MinioClient.builder()
             .endpoint(endpoint)
@@ -75,9 +80,8 @@ final class MinioConnection {
    * Has the settings of MinIO's default client, and replaces it. That one takes seconds to read the
    * certificates of {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR}, even if none is needed.
    */
-  private static OkHttpClient http(BucketAddress address) {
+  private static OkHttpClient http(BucketAddress address, FallbackProxySelector proxies) {
     Map<String, String> environment = ClientEnvironment.variables();
-    FallbackProxySelector proxies = new FallbackProxySelector(environment);
     X509TrustManager trust = MachineTrust.forBucket(address.caFile(), environment::get);
     return new OkHttpClient.Builder()
         .protocols(List.of(Protocol.HTTP_1_1))
@@ -112,6 +116,10 @@ final class MinioConnection {
         .authorization(request.url().uri())
         .filter(login -> request.header(HttpProxy.LOGIN_HEADER) == null)
         .map(login -> request.newBuilder().header(HttpProxy.LOGIN_HEADER, login).build());
+  }
+
+  boolean usesProxy() {
+    return proxies.usesProxy(server);
   }
 
   /** For all requests but uploads. */

@@ -516,6 +516,9 @@ final class MinioObjectStore implements ObjectStore {
 
   private LodestoneException failed(String action, MinioException e) {
     String where = action + " in " + location();
+    if (isUnmarkedRefusal(e) && connection.usesProxy()) {
+      return ServerFailures.refusedByProxy(where, e);
+    }
     if (e instanceof ErrorResponseException refusal) {
       return S3Failures.refused(where, status(refusal), refusal.errorResponse().code(), e);
     }
@@ -527,6 +530,17 @@ final class MinioObjectStore implements ObjectStore {
       return S3Failures.refused(where, Integer.parseInt(page.group(1)), "", e);
     }
     return ServerFailures.unreachable(where, "add ?tls=false to the address", e);
+  }
+
+  /** For an answer without a body, the client makes an error code up. */
+  private static boolean isUnmarkedRefusal(MinioException e) {
+    if (e instanceof ErrorResponseException refusal) {
+      return status(refusal) == S3Failures.FORBIDDEN
+          && refusal.errorResponse().code().equals("AccessDenied")
+          && !S3Failures.isFromStore(refusal.response().headers().names());
+    }
+    return e instanceof InvalidResponseException
+        && String.valueOf(e.getMessage()).contains("Response code: " + S3Failures.FORBIDDEN);
   }
 
   private static boolean isMissing(ErrorResponseException e) {

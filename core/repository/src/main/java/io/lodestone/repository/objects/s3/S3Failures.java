@@ -19,6 +19,7 @@ import java.util.function.Function;
  * that issue credentials.
  */
 final class S3Failures {
+  static final int FORBIDDEN = 403;
   static final int NOT_FOUND = 404;
   static final int PRECONDITION_FAILED = 412;
 
@@ -78,6 +79,12 @@ final class S3Failures {
       Set.of("NotImplemented", "InvalidBucketState", "BucketNotEmpty", "MethodNotAllowed");
 
   private S3Failures() {}
+
+  /** Whether an answer has a header that only an object store sends, such as its request's id. */
+  static boolean isFromStore(Set<String> headers) {
+    return headers.stream()
+        .anyMatch(name -> name.matches("(?i)x-(amzn?|oss|cos|goog|guploader)-.*"));
+  }
 
   private static boolean isTransient(int status, String code) {
     if (TRY_AGAIN.contains(code) || code.contains("Throttl")) {

@@ -479,6 +479,9 @@ final class S3ObjectStore implements ObjectStore, ReportsOverload {
       return S3Failures.otherRegion(where, region.get(), e);
     }
     if (e instanceof AwsServiceException refusal) {
+      if (isFromProxy(refusal)) {
+        return ServerFailures.refusedByProxy(where, e);
+      }
       // Services other than S3 are called for credentials only.
       String what = e instanceof S3Exception ? where : "get credentials to " + where;
       return S3Failures.refused(what, refusal.statusCode(), code(refusal), e);
@@ -487,6 +490,17 @@ final class S3ObjectStore implements ObjectStore, ReportsOverload {
     return without && !found.wereFound()
         ? S3Failures.noCredentials(where, found.hint(), e)
         : ServerFailures.unreachable(where, "write the endpoint with http://", e);
+  }
+
+  /** The client passes a proxy's refusal on as if the server had sent it, also with TLS. */
+  private boolean isFromProxy(AwsServiceException refusal) {
+    return refusal.statusCode() == S3Failures.FORBIDDEN
+        && code(refusal).isEmpty()
+        && Optional.ofNullable(refusal.awsErrorDetails())
+            .map(AwsErrorDetails::sdkHttpResponse)
+            .filter(answer -> S3Failures.isFromStore(answer.headers().keySet()))
+            .isEmpty()
+        && AwsHttpClients.usesProxy(address.endpoint());
   }
 
   static String code(AwsServiceException e) {
