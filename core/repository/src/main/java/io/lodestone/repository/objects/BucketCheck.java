@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tries every kind of request that backups and restores rely on, with five {@link ProbeObjects},
@@ -23,6 +25,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class BucketCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(BucketCheck.class);
+
   /** Small enough that a few objects fill several pages. */
   static final int PAGE_KEYS = 2;
 
@@ -58,7 +62,7 @@ final class BucketCheck {
       }
       throw e;
     }
-    attempt(Feature.DELETION, this::deleteAll);
+    attempt(Feature.DELETION, () -> withSecondTry(this::deleteAll));
     return new BucketReport(protection.map(BucketProtection::describe), passed, faults, remarks);
   }
 
@@ -73,7 +77,7 @@ final class BucketCheck {
     if (versions.isPresent() && protection.isPresent()) {
       checkProtection(versions.get(), protection.get());
     }
-    attempt(Feature.OVERWRITES, this::overwrite);
+    attempt(Feature.OVERWRITES, () -> withSecondTry(this::overwrite));
   }
 
   private void createTwice() throws IOException {
@@ -140,6 +144,19 @@ final class BucketCheck {
     if (protection.lock() != State.OFF && TagForm.probe(store, probes.first()).isEmpty()) {
       remarks.add(
           "warning: the server does not honour If-Match, so any object lock is renewed only for objects that never change");
+    }
+  }
+
+  /** Backblaze B2 may reorder changes to one name that arrive within the same second. */
+  private static void withSecondTry(Trial trial) throws IOException {
+    try {
+      trial.run();
+    } catch (RefusedStoreException | UnreachableStoreException e) {
+      throw e;
+    } catch (LodestoneException e) {
+      LOG.atDebug().setCause(e).log("repeating a change of a probe in the next second");
+      ProbeObjects.awaitNextSecond();
+      trial.run();
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -81,6 +82,11 @@ public record BucketReport(
     lines.addAll(remarks);
     faults.forEach(fault -> lines.add("warning: " + fault.text() + "; " + fault.hint()));
     return lines;
+  }
+
+  BucketReport remarking(List<String> more) {
+    return new BucketReport(
+        settings, passed, faults, Stream.concat(remarks.stream(), more.stream()).toList());
   }
 
   /** The report for a repository that does not need this feature. */

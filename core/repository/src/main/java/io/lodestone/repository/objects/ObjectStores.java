@@ -5,6 +5,7 @@ import io.lodestone.api.RedactedAddresses;
 import io.lodestone.settings.FilePaths;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -137,7 +138,8 @@ public final class ObjectStores {
     IntFunction<ObjectStore> clients = place.clients(credentials);
     ObjectStore connected = client.apply(() -> clients.apply(PAGE_KEYS));
     ObjectStore resuming =
-        new ResumingStore(new CheckableBucket(connected, clients, place, credentials));
+        new ResumingStore(
+            new CheckableBucket(connected, clients, place, credentials, InstantSource.system()));
     return place.conditionalWrites() ? resuming : new BallotStore(resuming);
   }
 

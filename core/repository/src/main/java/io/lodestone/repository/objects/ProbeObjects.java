@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ProbeObjects {
   public static final ByteString CONTENT = ByteString.copyFromUtf8("0123456789");
+
+  private static final long NEXT_SECOND_MILLIS = 1_100;
 
   private final String folder = "probes/" + UUID.randomUUID() + "/";
   private final String listedFolder = folder + "list/";
@@ -86,6 +89,16 @@ public final class ProbeObjects {
     if (!holds) {
       throw new LodestoneException(
           otherwise, "bypass any cache in front of the server, upgrade it, or use another store");
+    }
+  }
+
+  /** Waits until the server's clock surely shows a later second. */
+  public static void awaitNextSecond() throws InterruptedIOException {
+    try {
+      Thread.sleep(NEXT_SECOND_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while checking the bucket");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.objects;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
@@ -43,6 +44,11 @@ public interface StoreAddress {
   default Optional<VersionCheck> versionCheck(
       ObjectStore client, Optional<ObjectStoreCredentials> credentials) {
     return Optional.empty();
+  }
+
+  /** Sentences about options that may not do what the user expects, for the bucket's check. */
+  default List<String> warnings() {
+    return List.of();
   }
 
   /** Whether this names an account for the machine's credentials that {@code known} does not. */

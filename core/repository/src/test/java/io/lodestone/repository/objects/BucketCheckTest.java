@@ -9,6 +9,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.notes.BucketRecord;
+import io.lodestone.repository.objects.BucketProtection.State;
 import io.lodestone.repository.objects.BucketReport.Feature;
 import io.lodestone.repository.storage.BucketWatch;
 import java.io.IOException;
@@ -18,10 +19,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +47,61 @@ final class BucketCheckTest {
     assertThat(report.faults()).extracting(BucketReport.Fault::feature).containsExactly(feature);
     assertThat(report.passed()).hasSize(5).doesNotContain(feature);
     assertThat(store.checkBucket()).hasValue(report);
+  }
+
+  @Test
+  void passesStoreThatReordersChangesWithinSecond() throws Exception {
+    ObjectStore reordering =
+        new ForwardingStore(new MemoryObjectStore()) {
+          private final Map<String, Long> writtenNanos = new HashMap<>();
+
+          @Override
+          public void overwrite(String name, ByteString bytes) throws IOException {
+            if (isLater(name)) {
+              super.overwrite(name, bytes);
+              writtenNanos.put(name, System.nanoTime());
+            }
+          }
+
+          @Override
+          public void delete(String name) throws IOException {
+            if (isLater(name)) {
+              super.delete(name);
+            }
+          }
+
+          private boolean isLater(String name) {
+            return !writtenNanos.containsKey(name)
+                || System.nanoTime() - writtenNanos.get(name) > Duration.ofSeconds(1).toNanos();
+          }
+        };
+
+    assertThat(new BucketCheck(reordering, Optional.empty()).run().faults()).isEmpty();
+  }
+
+  @Test
+  void asksForRefusedSettingsOnlyOnceADay() throws Exception {
+    AtomicInteger asked = new AtomicInteger();
+    ObjectStore refusing =
+        new ForwardingStore(new MemoryObjectStore()) {
+          @Override
+          public Optional<BucketProtection> protection() {
+            asked.incrementAndGet();
+            return Optional.of(
+                new BucketProtection(State.UNKNOWN, State.UNKNOWN, Optional.empty()));
+          }
+        };
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
+    StoreAddress address = StorageBackends.parse("azure://container").orElseThrow();
+    ObjectStore bucket =
+        new CheckableBucket(refusing, keys -> refusing, address, Optional.empty(), now::get);
+
+    for (int minute = 0; minute <= 24 * 60; minute += 10) {
+      now.set(Instant.EPOCH.plus(Duration.ofMinutes(minute)));
+      assertThat(bucket.protection()).isPresent();
+    }
+
+    assertThat(asked).hasValue(2);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.StoreAddress;
 import io.lodestone.repository.objects.VersionCheck;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
@@ -56,6 +57,16 @@ record S3Address(BucketAddress bucket, Library library) implements StoreAddress 
             : S3VersionCheck.opening(
                 bucket,
                 () -> new S3ObjectStore(bucket, forSdk(credentials), VersionCheck.PAGE_KEYS)));
+  }
+
+  @Override
+  public List<String> warnings() {
+    return bucket.encryption().filter(ServerSideEncryption::usesDefaultKmsKey).isPresent()
+        ? List.of(
+            "warning: on Amazon S3, sse=kms without a key selects aws/s3, and not the bucket's default key."
+                + " No other account can restore what that key encrypts; add sse-kms-key-id=ARN to the"
+                + " address, or omit sse to use the bucket's key")
+        : List.of();
   }
 
   /** Old versions are read through the AWS SDK, which does not know MinIO's variables. */

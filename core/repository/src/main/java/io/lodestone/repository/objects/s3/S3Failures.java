@@ -119,7 +119,9 @@ final class S3Failures {
         ? ServerFailures.temporary(message, status, code, cause)
         : new RefusedStoreException(
             message,
-            notImplemented ? hintForMissingFeature(action) : hint(code, status),
+            notImplemented
+                ? hintForMissingFeature(action)
+                : hint(code, status) + hintForUpload(action, code),
             cause,
             notImplemented);
   }
@@ -144,6 +146,13 @@ final class S3Failures {
   static LodestoneException noCredentials(String action, String hint, Exception cause) {
     return new RefusedStoreException(
         "cannot " + action + ": no credentials were found", hint, cause);
+  }
+
+  private static String hintForUpload(String action, String code) {
+    return code.equals("AccessDenied") && action.matches("(?s)(create|write) .*")
+        ? ". If the bucket's policy demands encryption, add sse-kms-key-id=ARN or sse=s3 to the"
+            + " address; with a KMS key, also allow kms:GenerateDataKey"
+        : "";
   }
 
   /** Only a create has the condition that ballots can replace. */

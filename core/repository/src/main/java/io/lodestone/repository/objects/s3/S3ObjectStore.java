@@ -382,9 +382,15 @@ final class S3ObjectStore implements ObjectStore, ReportsOverload {
     }
   }
 
+  /**
+   * Google does not show a bucket's settings to a role for objects. It also lacks {@code If-Match}
+   * on uploads, which a renewal of locks needs.
+   */
   @Override
   public Optional<BucketProtection> protection() {
-    return Optional.of(S3Protection.of(this, address.bucket()));
+    return address.dialect() == S3Dialect.GCS
+        ? Optional.empty()
+        : Optional.of(S3Protection.of(this, address.bucket()));
   }
 
   @Override

@@ -82,24 +82,30 @@ final class S3Uploads {
 
   /** Ceph 16 rejects an empty body in signed chunks. */
   private static PutObjectRequest defaultForm(PutObjectRequest request, ByteString bytes) {
-    return (bytes.isEmpty() ? withPlugin(request, NO_CHUNKS) : request.toBuilder())
+    // Under object lock, S3's reference demands this header beside the checksum.
+    AwsRequestOverrideConfiguration.Builder overrides =
+        overrides(request).putHeader("x-amz-sdk-checksum-algorithm", "CRC32");
+    if (bytes.isEmpty()) {
+      overrides.addPlugin(NO_CHUNKS);
+    }
+    return request.toBuilder()
+        .overrideConfiguration(overrides.build())
         .checksumCRC32(crc32(bytes))
         .build();
   }
 
   private static PutObjectRequest basicForm(PutObjectRequest request, ByteString bytes) {
-    return withPlugin(request, SIGNED_PAYLOAD).contentMD5(md5(bytes)).build();
+    return request.toBuilder()
+        .overrideConfiguration(overrides(request).addPlugin(SIGNED_PAYLOAD).build())
+        .contentMD5(md5(bytes))
+        .build();
   }
 
-  private static PutObjectRequest.Builder withPlugin(PutObjectRequest request, SdkPlugin plugin) {
-    return request.toBuilder()
-        .overrideConfiguration(
-            request
-                .overrideConfiguration()
-                .map(AwsRequestOverrideConfiguration::toBuilder)
-                .orElseGet(AwsRequestOverrideConfiguration::builder)
-                .addPlugin(plugin)
-                .build());
+  private static AwsRequestOverrideConfiguration.Builder overrides(PutObjectRequest request) {
+    return request
+        .overrideConfiguration()
+        .map(AwsRequestOverrideConfiguration::toBuilder)
+        .orElseGet(AwsRequestOverrideConfiguration::builder);
   }
 
   /**

@@ -11,7 +11,6 @@ import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.VersionCheck;
 import io.lodestone.repository.objects.s3.VersionListing.Version;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,9 +25,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class S3VersionCheck implements VersionCheck {
   private static final Logger LOG = LoggerFactory.getLogger(S3VersionCheck.class);
   private static final int FORBIDDEN = 403;
-
-  /** Amazon records the times of versions in whole seconds. */
-  private static final long CLOCK_TICK_MILLIS = 1_100;
 
   private final BucketAddress address;
   private final Supplier<S3ObjectStore> client;
@@ -73,7 +69,7 @@ final class S3VersionCheck implements VersionCheck {
               .limit(probes.all().size())
               .map(Version::at)
               .reduce(Instant.EPOCH, Comparators::max);
-      awaitClockTick();
+      ProbeObjects.awaitNextSecond(); // Amazon records the times of versions in whole seconds.
       // The old version is then on a later page than the newest.
       for (int i = 0; i < PAGE_KEYS; i++) {
         client.get().overwrite(probes.first(), ByteString.copyFromUtf8("overwritten"));
@@ -146,14 +142,5 @@ final class S3VersionCheck implements VersionCheck {
 
   private static boolean isForbidden(RefusedStoreException refusal) {
     return refusal.getCause() instanceof S3Exception answer && answer.statusCode() == FORBIDDEN;
-  }
-
-  private static void awaitClockTick() throws InterruptedIOException {
-    try {
-      Thread.sleep(CLOCK_TICK_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while checking the bucket");
-    }
   }
 }

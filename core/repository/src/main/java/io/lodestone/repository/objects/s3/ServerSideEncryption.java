@@ -11,7 +11,7 @@ import java.util.Optional;
  * How an S3 server is asked to encrypt the objects that it stores.
  *
  * @param algorithm {@code AES256} (SSE-S3) or {@code aws:kms} (SSE-KMS)
- * @param kmsKeyId empty for the server's default key
+ * @param kmsKeyId empty for the service's own key, which on Amazon is {@code aws/s3}
  * @param bucketKey whether S3 may reuse a data key, instead of calling KMS for each object
  */
 record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId, boolean bucketKey) {

@@ -79,6 +79,35 @@ final class ServiceQuirksTest {
   }
 
   @Test
+  void reportsNoLockToRenewOnGoogle() throws Exception {
+    try (ImitatedService service = new ImitatedService(S3Dialect.GCS);
+        ObjectStore store = service.open("s3")) {
+      assertThat(store.protection()).isEmpty();
+    }
+  }
+
+  @Test
+  void warnsOfKmsWithoutKey() throws Exception {
+    try (ImitatedService service = new ImitatedService(S3Dialect.COS);
+        ObjectStore store =
+            ObjectStores.open(
+                service.address() + "&dialect=cos&sse=kms",
+                new ObjectStoreCredentials("access", "secret"))) {
+      assertThat(store.checkBucket().orElseThrow().describe())
+          .anyMatch(line -> line.contains("aws/s3"));
+    }
+    assertThat(new S3Backend().parse("s3://b?sse-kms-key-id=alias/own").warnings()).isEmpty();
+  }
+
+  @Test
+  void namesEncryptionOnlyForRefusedUpload() {
+    assertThat(S3Failures.refused("create a", 403, "AccessDenied", new Exception()).hint())
+        .contains("sse-kms-key-id");
+    assertThat(S3Failures.refused("read a", 403, "AccessDenied", new Exception()).hint())
+        .doesNotContain("sse");
+  }
+
+  @Test
   void refusesOptionsThatGoogleLacks() {
     assertThatThrownBy(() -> ObjectStores.check(GOOGLE + "&as-of=2026-03-02T06:00:00Z"))
         .hasMessageContaining("cannot be read as it was");

@@ -82,24 +82,34 @@ final class SingleSignOnTest {
         home.resolve(TOKEN_FILE),
         "{\"accessToken\": \"session\", \"expiresAt\": \"2100-01-01T00:00:00Z\"}");
 
-    assertThat(deleteAnObject()).contains("deleted");
+    assertThat(deleteAnObject(PROFILE)).contains("deleted");
     assertThat(signatures).singleElement().asString().contains("Credential=OFTHEROLE/");
   }
 
   @Test
   void withoutASessionTheHintSaysHowToLogIn() throws Exception {
-    assertThat(deleteAnObject()).contains("aws sso login --profile laptop");
+    assertThat(deleteAnObject(PROFILE)).contains("aws sso login --profile laptop");
+  }
+
+  @Test
+  void understandsProfileOfAwsLogin() throws Exception {
+    String profile =
+        "[profile laptop]\nregion = us-east-1\nlogin_session = arn:aws:iam::111122223333:user/ann\n";
+
+    assertThat(deleteAnObject(profile))
+        .contains("aws login --profile laptop")
+        .doesNotContain("class path");
   }
 
   /** Returns the output of a program that has the profile and no other credentials. */
-  private String deleteAnObject() throws Exception {
+  private String deleteAnObject(String profile) throws Exception {
     String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
     Map<String, String> environment =
         Map.of(
             "HOME",
             home.toString(),
             "AWS_CONFIG_FILE",
-            Files.writeString(home.resolve("config"), PROFILE).toString(),
+            Files.writeString(home.resolve("config"), profile).toString(),
             "AWS_SHARED_CREDENTIALS_FILE",
             home.resolve("credentials").toString(),
             "AWS_PROFILE",
@@ -123,7 +133,7 @@ final class SingleSignOnTest {
         store.delete("name");
         System.out.println("deleted");
       } catch (LodestoneException e) {
-        System.out.println(e.getMessage() + ": " + e.hint());
+        System.out.println(e.getMessage() + ": " + e.hint() + "\n" + e.getCause());
       }
     }
   }

@@ -71,6 +71,14 @@ final class UploadHeadersTest {
   }
 
   @Test
+  void namesAlgorithmOfChecksum() throws Exception {
+    Headers headers = upload("s3://bucket/a?endpoint=http://" + at, "name");
+
+    assertThat(headers.get("x-amz-sdk-checksum-algorithm")).containsExactly("CRC32");
+    assertThat(headers).containsKey("X-amz-checksum-crc32").doesNotContainKey("X-amz-trailer");
+  }
+
+  @Test
   void sendsOnlyEntriesWithoutWaitingForConsent() throws Exception {
     String address = "s3://bucket/a?endpoint=http://" + at;
     assertThat(upload(address, new LineageObjectNames("a").entry(1)).getFirst("Expect")).isNull();
