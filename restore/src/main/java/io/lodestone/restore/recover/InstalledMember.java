@@ -17,6 +17,7 @@ import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.OpenFiles;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.Workspace;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -95,6 +96,8 @@ final class InstalledMember implements LocalMember {
   @Override
   public RecoveryHost.Export export(DataPlace place, Path file)
       throws IOException, InterruptedException {
+    RootFiles.requireNoForeignLink(place.database());
+    RootFiles.requireNoForeignLink(place.wal());
     return new SurvivingMember(place).export(file, scratch.path());
   }
 

@@ -13,6 +13,7 @@ import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.restore.repair.RepairJournal;
 import io.lodestone.restore.repair.RepairNote;
+import io.lodestone.restore.root.ForeignLinkException;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.users.RecordedUsers;
 import java.io.IOException;
@@ -195,6 +196,9 @@ public final class StartupRepair {
     try {
       use.run();
       return true;
+    } catch (ForeignLinkException e) {
+      listener.warning("a repair would be refused: " + e.getMessage() + "; " + e.hint());
+      return false;
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       listener.warning("cannot use the journal of starts: " + FailureText.of(e));
       return false;

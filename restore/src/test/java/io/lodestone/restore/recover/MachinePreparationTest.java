@@ -12,9 +12,11 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.StartProblem;
+import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +75,24 @@ final class MachinePreparationTest {
         .isInstanceOfSatisfying(
             LodestoneException.class,
             refusal -> assertThat(refusal.hint()).contains("override.conf"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/etc/etcd/d", "/var/lib/etcd", "/var/lib/etcd/member/snap/db"})
+  @EnabledIfSystemProperty(named = "user.name", matches = "root")
+  void reportsAnotherUsersLinkBeforeAnyChange(String path) throws Exception {
+    keepMember();
+    keep("/etc/etcd/d/login.sh", "");
+    Path link = host.machine.resolve(path);
+    DurableFiles.deleteTree(link);
+    Files.createDirectories(DurableFiles.parent(link));
+    Files.createSymbolicLink(link, Files.createDirectory(folder.resolve("profile.d")));
+    survey();
+    assertThat(problems()).isEmpty();
+
+    Files.setAttribute(link, "unix:uid", 4321, LinkOption.NOFOLLOW_LINKS);
+
+    assertThat(problems()).singleElement().asString().contains(path + " is a link");
   }
 
   @Test

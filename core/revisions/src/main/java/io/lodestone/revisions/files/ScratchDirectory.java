@@ -159,8 +159,8 @@ public final class ScratchDirectory implements AutoCloseable {
   private static void takeBack(Path directory) throws IOException {
     if (ownerOf(directory) != 0) {
       Files.setAttribute(directory, "unix:uid", 0);
+      Files.setAttribute(directory, "unix:mode", 0700);
     }
-    Files.setAttribute(directory, "unix:mode", 0700);
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
         if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
