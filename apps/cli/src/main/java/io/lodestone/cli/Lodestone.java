@@ -8,7 +8,6 @@ import io.lodestone.backup.access.AccessResolver;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.backup.BackupAgentCommand;
 import io.lodestone.cli.ctl.CtlCommand;
-import io.lodestone.cli.migrate.DefaultMigrationFile;
 import io.lodestone.cli.option.CommandAccess;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.HelpPage;
@@ -22,7 +21,6 @@ import io.lodestone.settings.HttpProxy;
 import io.lodestone.settings.SmartPunctuation;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -225,7 +223,7 @@ public final class Lodestone implements Program {
     line.setParameterExceptionHandler(new UsageErrorMessages());
     line.setExecutionExceptionHandler(new FailureMessages());
     line.setExecutionStrategy(parsed -> program.runAndPrint(parsed, out, err));
-    return line.execute(DefaultMigrationFile.addTo(Path.of(""), arguments));
+    return line.execute(arguments);
   }
 
   private int runAndPrint(ParseResult parsed, PrintWriter out, PrintWriter err) {

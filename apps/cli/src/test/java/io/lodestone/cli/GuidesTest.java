@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.ctl.CtlBackups;
-import io.lodestone.cli.migrate.DefaultMigrationFile;
 import io.lodestone.cli.migrate.MigrationSettings;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.process.Shutdown;
@@ -161,7 +160,7 @@ final class GuidesTest {
     CommandLine program = Commands.of(lodestone, arguments).setErr(err);
     program.setCaseInsensitiveEnumValuesAllowed(true);
     Converters.register(program, err);
-    ParseResult parsed = program.parseArgs(DefaultMigrationFile.addTo(folder, arguments));
+    ParseResult parsed = program.parseArgs(arguments);
     lodestone.resolve(parsed);
     // A store and a replica leave etcd's flags to the server.
     if (parsed.hasSubcommand() && !parsed.subcommand().unmatched().isEmpty()) {

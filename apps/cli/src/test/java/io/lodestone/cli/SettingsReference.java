@@ -36,7 +36,10 @@ final class SettingsReference {
   private static final List<String> READERS =
       List.of(
           "backup-agent/src/main/java/io/lodestone/backup/config",
-          "apps/console/src/main/java/io/lodestone/console/config");
+          "apps/console/src/main/java/io/lodestone/console/config",
+          "core/client/src/main/java/io/lodestone/client/ClusterAccess.java",
+          "core/client/src/main/java/io/lodestone/client/ClusterLogin.java",
+          "core/repository/src/main/java/io/lodestone/repository/RepositoryReference.java");
   private static final Pattern CONSTANT = Pattern.compile("\"([a-z][a-z-]*)\"");
   private static final Pattern TABLE =
       Pattern.compile("(\\| (?:at the top|below `([\\w.-]+)`) \\|.*\n.*\n)((?:\\|.*\n)+)");
@@ -81,8 +84,8 @@ final class SettingsReference {
   SettingsReference(Path folder) throws IOException {
     file = folder.resolve("agent.yaml");
     for (String reader : READERS) {
-      try (Stream<Path> sources = Files.list(ManualPage.PROJECT.resolve(reader))) {
-        for (Path source : sources.toList()) {
+      try (Stream<Path> sources = Files.walk(ManualPage.PROJECT.resolve(reader))) {
+        for (Path source : sources.filter(Files::isRegularFile).toList()) {
           CONSTANT
               .matcher(Files.readString(source))
               .results()

@@ -1,6 +1,7 @@
 package io.lodestone.backup.setup;
 
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
@@ -8,6 +9,8 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -28,15 +31,32 @@ public record LocalCluster(Installation.Kind kind, ClientOptions member) {
     return of(machine, new InstallationFinder(machine).describeMain(named));
   }
 
+  /**
+   * Returns the member of this machine that is among these endpoints. Empty if there is none, or if
+   * this user may not read its data, and so could not keep its files.
+   */
+  public static Optional<LocalCluster> among(Machine machine, List<Endpoint> endpoints)
+      throws IOException, InterruptedException {
+    return new InstallationFinder(machine)
+        .forCluster(endpoints.stream().map(Endpoint::toString).toList()).allInCluster().stream()
+            .filter(
+                member -> Files.isReadable(machine.resolve(member.installation().dataDirectory())))
+            .findFirst()
+            .map(member -> described(machine, member.installation()));
+  }
+
   /** Fails with a hint if the member's certificate cannot be verified. */
   public static LocalCluster of(Machine machine, MemberDescription member) {
-    Installation found = member.installation();
-    Installation.ClientAccess access = found.access();
-    if (access.selfSigned()) {
+    if (member.installation().access().selfSigned()) {
       throw new InvalidConfigException(
           "the member uses a self-signed certificate, which cannot be verified",
           "specify its endpoint, and turn off certificate verification");
     }
+    return described(machine, member.installation());
+  }
+
+  private static LocalCluster described(Machine machine, Installation found) {
+    Installation.ClientAccess access = found.access();
     ClientOptions plain = ClientOptions.of(access.endpoint());
     TlsOptions tls =
         new TlsOptions(

@@ -3,6 +3,7 @@ package io.lodestone.client;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.FilePaths;
+import io.lodestone.settings.Lists;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.tls.SecretSource;
 import java.nio.file.Path;
@@ -140,12 +141,16 @@ public record ClusterAccess(
 
   /** Reads and checks a list of endpoints, and returns them as they were written. */
   public static List<String> readEndpoints(SettingsGroup group, String setting) {
-    return group.list(
-        setting,
-        text -> {
-          Endpoint checked = Endpoint.parse(text);
-          return text.contains("://") ? checked.toString() : text;
-        });
+    return group
+        .values(setting, text -> Lists.parse(text).stream().map(ClusterAccess::checked).toList())
+        .stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static String checked(String endpoint) {
+    Endpoint parsed = Endpoint.parse(endpoint);
+    return endpoint.contains("://") ? parsed.toString() : endpoint;
   }
 
   /**

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -88,7 +89,22 @@ record MemberSetup(
         complete.files,
         complete.changes,
         complete.needsValues,
-        Stream.concat(complete.warnings.stream(), leftOut).toList());
+        Stream.of(complete.warnings.stream(), leftOut, complete.lostRepair(machine).stream())
+            .flatMap(Function.identity())
+            .toList());
+  }
+
+  /** Warns if the machine had automatic repair, which cannot run without the agent's settings. */
+  private Optional<String> lostRepair(Machine machine) {
+    return KeptRepair.missingUnit(machine, installation, request.files())
+        .filter(any -> preview.find(AgentFiles.SETTINGS).isEmpty())
+        .map(
+            any ->
+                "automatic repair does not come back on "
+                    + machine.hostName()
+                    + ", since the backup lacks "
+                    + AgentFiles.SETTINGS
+                    + "; set it up again afterwards");
   }
 
   /** The backup may have drop-ins that were deleted since, and that would do harm. */
@@ -188,7 +204,9 @@ record MemberSetup(
       if (AgentFiles.settingsIn(setup.files()).isPresent() && AgentUnit.isMissingOn(machine)) {
         missing.add(AgentUnit.PATH);
       }
-      KeptRepair.missingUnit(machine, installation, setup.files()).ifPresent(missing::add);
+      if (preview.find(AgentFiles.SETTINGS).isPresent()) {
+        KeptRepair.missingUnit(machine, installation, setup.files()).ifPresent(missing::add);
+      }
       return new MemberSetup(
           installation,
           preview,

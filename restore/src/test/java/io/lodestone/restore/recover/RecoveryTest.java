@@ -574,6 +574,41 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
+  void provesWithSavedLoginOfMachineOrSaysWhereRefusedOneCameFrom() throws Exception {
+    etcdctl("user", "add", "root:secret");
+    etcdctl("user", "grant-role", "root", "root");
+    etcdctl("auth", "enable");
+    Path password = Files.createDirectories(machine.resolve("/etc/lodestone")).resolve("password");
+    Files.writeString(
+        machine.resolve(AgentFiles.SETTINGS),
+        "clusters: {a: {source: {user: root, password-file: /etc/lodestone/password}, schedules: broken}}");
+    Files.writeString(password, "outdated\n");
+    systemctl("stop");
+    assertThat(
+            run(Recovery.from(RecoverySource.survivor()).on(machine))
+                .get(0)
+                .proof()
+                .orElseThrow()
+                .remark())
+        .contains(
+            "root came from /etc/lodestone/agent.yaml:1, and the password from /etc/lodestone/password")
+        .doesNotContain("outdated");
+
+    undo();
+    systemctl("stop");
+    Files.writeString(password, "secret\n");
+    MemberLogin wrong =
+        new MemberLogin(Optional.of("root"), "mistyped", Optional.empty(), Optional.empty());
+    assertThat(
+            run(Recovery.from(RecoverySource.survivor()).on(machine).withLogin(wrong))
+                .get(0)
+                .proof()
+                .flatMap(HashProof::hash))
+        .isPresent();
+  }
+
+  @Test
   void refusesTokenOfOldClusterAtOnce() throws Exception {
     backUpWithAuthentication();
     String endpoint = "127.0.0.1:" + host.ports.get(0);

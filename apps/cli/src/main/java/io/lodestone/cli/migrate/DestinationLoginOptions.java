@@ -1,11 +1,13 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterLogin;
 import io.lodestone.client.ClusterSide;
 import io.lodestone.client.Credentials;
 import io.lodestone.settings.InvalidConfigException;
-import io.lodestone.tls.ReloadingSecret;
+import io.lodestone.tls.SecretSource;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Option;
@@ -25,34 +27,47 @@ final class DestinationLoginOptions {
       description = "file whose first line is the password for the destination")
   private Optional<Path> passwordFile = Optional.empty();
 
+  /** Returns what the options themselves say. */
+  ClusterLogin given() {
+    return ClusterLogin.of(user, "--to-user", passwordFile.map(SecretSource.InFile::new));
+  }
+
   /** Replaces the login that {@code destination} has from {@code --user}, if another is given. */
   ClientOptions applyTo(ClientOptions destination) {
-    return passwordFile
-        .map(file -> new Credentials(name(destination), ReloadingSecret.inFile(file)))
-        .or(() -> user.map(DestinationLoginOptions::withInlinePassword))
-        .map(destination::withCredentials)
-        .orElse(destination)
+    return apply(given(), destination);
+  }
+
+  static ClientOptions apply(ClusterLogin own, ClientOptions inherited) {
+    return login(own, inherited)
+        .toCredentials(Map.of())
+        .map(inherited::withCredentials)
+        .orElse(inherited)
         .forSide(ClusterSide.DESTINATION);
   }
 
-  private String name(ClientOptions destination) {
+  private static ClusterLogin login(ClusterLogin own, ClientOptions inherited) {
+    if (own.password().isEmpty() && own.user().isPresent()) {
+      throw new InvalidConfigException(
+          "user " + own.user().get() + " of the destination needs a password",
+          "pass --to-password-file");
+    }
     // Taken as a name, USER:PASSWORD would put the password into migration.yaml.
-    if (user.filter(name -> name.contains(":")).isPresent()) {
+    if (own.user().filter(name -> name.contains(":")).isPresent()) {
       throw new InvalidConfigException(
           "--to-user and --to-password-file both give a password",
           "give --to-user only the user's name");
     }
-    return user.or(() -> destination.credentials().map(Credentials::user))
-        .orElseThrow(
-            () -> new InvalidConfigException("--to-password-file needs a user", "pass --to-user"));
-  }
-
-  private static Credentials withInlinePassword(String user) {
-    return Credentials.of(user, Optional.empty())
-        .orElseThrow(
-            () ->
-                new InvalidConfigException(
-                    "user " + user + " of the destination needs a password",
-                    "pass --to-password-file"));
+    if (own.password().isEmpty() || own.user().isPresent()) {
+      return own;
+    }
+    String user =
+        inherited
+            .credentials()
+            .map(Credentials::user)
+            .orElseThrow(
+                () ->
+                    new InvalidConfigException(
+                        "--to-password-file needs a user", "pass --to-user"));
+    return new ClusterLogin(Optional.of(user), "the source's login", own.password());
   }
 }

@@ -1,10 +1,10 @@
 package io.lodestone.cli.migrate;
 
-import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.ClusterChoice;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
-import java.io.IOException;
+import io.lodestone.settings.InvalidConfigException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 final class DestinationOptions {
   @Option(
       names = "--to-endpoints",
-      required = true,
       split = ",",
       preprocessor = CommaList.class,
       paramLabel = "HOST:PORT",
@@ -42,13 +41,23 @@ final class DestinationOptions {
 
   @Mixin private final DestinationLoginOptions login = new DestinationLoginOptions();
 
-  ClientOptions toClientOptions(ClusterOptions source) throws IOException {
-    return login.applyTo(
-        source
-            .choice()
-            .toClientOptions(
-                "--to-endpoints",
-                endpoints,
-                ClusterAccess.Tls.of(caFile, certificateFile, keyFile)));
+  /** Returns what the options themselves say. */
+  ClusterAccess given() {
+    return new ClusterAccess(
+        endpoints,
+        ClusterAccess.Tls.of(caFile, certificateFile, keyFile),
+        login.given(),
+        Optional.empty());
+  }
+
+  /** Completes a destination's access from its source's. */
+  static ClientOptions toClientOptions(ClusterAccess own, ClusterChoice source) {
+    if (own.endpoints().isEmpty()) {
+      throw new InvalidConfigException(
+          "Missing required option: '--to-endpoints=HOST:PORT'",
+          "give it, or the file that 'lodestone migrate init' has written, with --config");
+    }
+    return DestinationLoginOptions.apply(
+        own.login(), source.toClientOptions("--to-endpoints", own.endpoints(), own.tls()));
   }
 }

@@ -105,7 +105,7 @@ public final class MigrateCopyCommand implements Callable<Integer> {
     KeyCopyOptions options =
         new KeyCopyOptions(
             source.toClientOptions().forSide(ClusterSide.SOURCE),
-            destination.toClientOptions(source),
+            DestinationOptions.toClientOptions(destination.given(), source.choice()),
             mapping,
             checkpointKey,
             (int) Math.min(maxTxnOps, Integer.MAX_VALUE),

@@ -3,6 +3,7 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.revisions.files.DurableFiles;
@@ -11,13 +12,12 @@ import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -26,7 +26,6 @@ import picocli.CommandLine.Spec;
 @NullMarked
 @Command(
     name = "init",
-    modelTransformer = MigrateInitCommand.OptionalDestination.class,
     mixinStandardHelpOptions = true,
     description = {
       "Inspects source and destination, picks a method, and writes migration.yaml.",
@@ -44,23 +43,24 @@ public final class MigrateInitCommand implements Callable<Integer> {
   @Spec
   private CommandSpec command;
 
-  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final MigrationSettings settings = new MigrationSettings(Optional.empty());
   @Mixin private final OutputOption output = new OutputOption();
 
   @Option(
       names = "--output-file",
       paramLabel = "FILE",
       description = "the file to write, which must be new; default: migration.yaml")
-  private Path file = DefaultMigrationFile.FILE;
+  private Path file = MigrationFileOption.DEFAULT_FILE;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     DurableFiles.requireAbsent(file);
-    MigrationDraft draft = settings.draft(DurableFiles.parent(file.toAbsolutePath()));
+    MigrationDraft draft =
+        settings.migration().draft(command, DurableFiles.parent(file.toAbsolutePath()));
     Files.writeString(PrivateFiles.createFile(file), draft.text());
     MigrationOptions written;
     try {
-      written = MigrationSettings.read(file);
+      written = MigrationSettings.read(file, Program.of(command).access());
     } catch (InvalidConfigException e) {
       Files.delete(file);
       throw new ParameterException(command.commandLine(), e.getMessage());
@@ -80,16 +80,7 @@ public final class MigrateInitCommand implements Callable<Integer> {
             (possible
                     ? "lodestone migrate run"
                     : "fix the problems, then run: lodestone migrate plan")
-                + (file.equals(DefaultMigrationFile.FILE) ? "" : " --config " + file)));
+                + (file.equals(MigrationFileOption.DEFAULT_FILE) ? "" : " --config " + file)));
     return possible ? ExitCodes.DONE : ExitCodes.FAILED;
-  }
-
-  /** Only this command can find the destination's endpoints by itself. */
-  static final class OptionalDestination implements IModelTransformer {
-    @Override
-    public CommandSpec transform(CommandSpec init) {
-      OptionSpec endpoints = init.findOption("--to-endpoints");
-      return init.remove(endpoints).addOption(endpoints.toBuilder().required(false).build());
-    }
   }
 }

@@ -35,8 +35,7 @@ public final class MigratePlanCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     List<PreflightCheck> checks = new ArrayList<>(settings.builder().build().plan());
-    settings
-        .unusedOptions()
+    UnusedOptions.of(settings.migration().spec())
         .forEach(unused -> checks.add(PreflightCheck.warning("options", unused, "remove it")));
     Report report = new Report();
     boolean possible = addChecks(report, checks);

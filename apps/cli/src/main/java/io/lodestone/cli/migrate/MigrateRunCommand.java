@@ -40,34 +40,25 @@ public final class MigrateRunCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
   @ParentCommand private MigrateCommand parent;
 
-  @Mixin private final MigrationSettings settings;
+  @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Option(
       names = "--cutover-when-steady",
       description = "cut over automatically, without waiting for 'migrate cutover'")
-  private boolean cutover;
-
-  MigrateRunCommand() {
-    this(new MigrationSettings());
-  }
-
-  MigrateRunCommand(MigrationSettings settings) {
-    this.settings = settings;
-  }
+  private Optional<Boolean> cutover = Optional.empty();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     MigrationBuilder builder = settings.builder();
-    settings
-        .unusedOptions()
+    UnusedOptions.of(settings.migration().spec())
         .forEach(unused -> LOG.atWarn().addKeyValue("reason", unused).log("an option is not used"));
-    DirectoryOwnerHint.beforeCreating(settings.seedDirectories())
+    DirectoryOwnerHint.beforeCreating(settings.migration().seedDirectories())
         .ifPresent(command.commandLine().getErr()::println);
-    if (cutover) {
+    if (cutover.orElse(settings.migration().spec().cutover().whenSteady())) {
       builder.cutoverWhenSteady();
     }
-    Optional<MetricsServer> metrics = settings.openMetricsPort();
+    Optional<MetricsServer> metrics = settings.migration().openMetricsPort();
     Migration migration;
     MigrationSignals signals;
     try (MigrationSteps steps = new MigrationSteps(command.commandLine().getErr())) {

@@ -8,6 +8,7 @@ import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.migrate.LiveSide;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationActivity;
+import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationReport.PhaseTime;
@@ -16,11 +17,14 @@ import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.journal.Position;
+import io.lodestone.relocation.MigrationSpec;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -28,8 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code migrate status}, which shows the state of a migration. It reads the migration's
@@ -47,22 +50,25 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate status --config migration.yaml --output json")
 public final class MigrateStatusCommand implements Callable<Integer> {
-  @Spec private CommandSpec command;
+  /** If the default directory exists, it is meant, whatever the default file says. */
+  @Mixin
+  private final MigrationSettings settings =
+      new MigrationSettings(
+          Optional.of(MigrationFileOption.DEFAULT_FILE)
+              .filter(any -> Files.notExists(MigrationBuilder.DEFAULT_DIRECTORY)));
 
-  @Mixin private final MigrationDirOption directory = new MigrationDirOption();
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Mixin
-  @SuppressWarnings("UnusedVariable") // it sets the other options
-  private final MigrationFileOption config = new MigrationFileOption();
+  @Option(names = "--cutover-when-steady", hidden = true, description = "has no effect here")
+  @SuppressWarnings("UnusedVariable") // accepted like the other options of migrate run
+  private boolean cutover;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MigrationDirectory opened = new MigrationDirectory(directory.path());
-    ParseResult given = command.commandLine().getParseResult();
-    if (opened.entriesIfBegun().isEmpty() && given.hasMatchedOption("--to-endpoints")) {
-      throw withoutJournal(
-          opened, MigrationSettings.givenTo(given).builder().build().findLiveSide());
+    MigrationSpec spec = settings.migration().spec();
+    MigrationDirectory opened = new MigrationDirectory(spec.run().directoryOrDefault());
+    if (opened.entriesIfBegun().isEmpty() && !spec.destination().access().endpoints().isEmpty()) {
+      throw withoutJournal(opened, settings.builder().build().findLiveSide());
     }
     Instant asked = Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
     Optional<MigrationActivity> activity = opened.awaitActivityAfter(asked);
@@ -176,20 +182,17 @@ public final class MigrateStatusCommand implements Callable<Integer> {
     status.secondsToCatchUp().ifPresent(seconds -> report.fact("secondsToCatchUp", seconds));
   }
 
-  /** Accepts the options of {@code migrate run}, so that one list of them serves every command. */
+  /**
+   * Hides the options of {@code migrate run}. They are accepted so that one list serves every
+   * command.
+   */
   static final class OptionsOfRun implements CommandLine.IModelTransformer {
     @Override
     public CommandSpec transform(CommandSpec status) {
       for (OptionSpec option :
-          new CommandLine(new MigrateRunCommand()).getCommandSpec().options()) {
-        if (status.findOption(option.longestName()) == null) {
-          status.addOption(
-              OptionSpec.builder(option.names())
-                  .type(option.typeInfo().isBoolean() ? boolean.class : String[].class)
-                  .arity(option.arity())
-                  .description(option.description())
-                  .hidden(true)
-                  .build());
+          List.copyOf(Objects.requireNonNull(status.mixins().get("settings")).options())) {
+        if (!List.of("--dir", "--config").contains(option.longestName())) {
+          status.remove(option).addOption(option.toBuilder().hidden(true).build());
         }
       }
       return status;

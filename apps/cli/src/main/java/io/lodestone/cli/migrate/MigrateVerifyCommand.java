@@ -1,11 +1,14 @@
 package io.lodestone.cli.migrate;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.ClusterChoice;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSide;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ClusterComparison;
@@ -17,6 +20,7 @@ import io.lodestone.compare.ValueComparison;
 import io.lodestone.kubernetes.codec.EncryptionConfiguration;
 import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.migrate.run.WaitNotice;
+import io.lodestone.relocation.MigrationSpec;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +31,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code migrate verify}, which compares two running clusters. */
 @Command(
@@ -48,13 +54,13 @@ import picocli.CommandLine.Option;
       "      --sample 10000 --kubernetes"
     })
 public final class MigrateVerifyCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final DestinationOptions destination = new DestinationOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Mixin
-  @SuppressWarnings("UnusedVariable") // it sets the other options
-  private final MigrationFileOption config = new MigrationFileOption();
+  @Mixin private final MigrationFileOption config = new MigrationFileOption();
 
   @Option(
       names = "--revision",
@@ -102,10 +108,16 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    MigrationSpec file = config.read(command, Optional.empty());
+    ClusterChoice choice =
+        new ClusterChoice(source.given().or(file.source()), Program.of(command).access());
+    ClientOptions to =
+        DestinationOptions.toClientOptions(
+            destination.given().or(file.destination().access()), choice);
     try (ScratchDirectory work = ScratchDirectory.create("verify");
         EtcdConnection theirs =
-            EtcdConnection.open(source.toClientOptions().forSide(ClusterSide.SOURCE));
-        EtcdConnection ours = EtcdConnection.open(destination.toClientOptions(source))) {
+            EtcdConnection.open(choice.toClientOptions().forSide(ClusterSide.SOURCE));
+        EtcdConnection ours = EtcdConnection.open(to)) {
       WaitNotice notice = WaitNotice.start("the comparison of the clusters", theirs, ours);
       try (notice) {
         return compare(theirs, ours, work.path());

@@ -2,6 +2,7 @@ package io.lodestone.cli.migrate;
 
 import io.lodestone.migrate.MigrationBuilder;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The option {@code --dir}: the directory in which a migration keeps its journal. */
@@ -10,9 +11,13 @@ final class MigrationDirOption {
       names = "--dir",
       paramLabel = "DIR",
       description = "directory for the migration's journal and spool; default: default.migration")
-  private Path path = MigrationBuilder.DEFAULT_DIRECTORY;
+  private Optional<Path> path = Optional.empty();
+
+  Optional<Path> given() {
+    return path;
+  }
 
   Path path() {
-    return path;
+    return path.orElse(MigrationBuilder.DEFAULT_DIRECTORY);
   }
 }

@@ -1,24 +1,22 @@
 package io.lodestone.cli.migrate;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.lodestone.client.ClientOptions;
-import io.lodestone.client.Credentials;
 import io.lodestone.migrate.plan.MethodChoice;
 import io.lodestone.migrate.plan.MigrationDefaults;
 import io.lodestone.relocation.Layout;
+import io.lodestone.relocation.MigrationSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** The text of a new {@code migration.yaml}. Its comments are the options' own descriptions. */
@@ -27,8 +25,7 @@ final class MigrationDraft {
   private static final int WIDTH = 98;
   private static final Pattern PLAIN =
       Pattern.compile("true|false|(?=.*[/=])[\\w/.][\\w/.:=@-]*\\w");
-  private static final Set<String> NOT_WRITTEN =
-      Set.of("config", "output", "output-file", "user", "password", "to-user");
+
   private static final List<String> METHODS =
       List.of("by-members", "by-log", "late-seed", "to-running", "to-store-dir");
   private final CommandSpec command;
@@ -42,17 +39,9 @@ final class MigrationDraft {
   /**
    * @param folder where the migration's directories go, unless the options name them
    */
-  MigrationDraft(
-      CommandSpec command,
-      ClientOptions source,
-      ClientOptions destination,
-      MethodChoice choice,
-      Path folder) {
+  MigrationDraft(CommandSpec command, MigrationSpec spec, MethodChoice choice, Path folder) {
     this.command = command;
-
-    addSource(source);
-    command.commandLine().getParseResult().matchedOptionsSet().forEach(this::addGiven);
-    destination.credentials().ifPresent(this::addDestinationLogin);
+    add(spec);
     if (METHODS.stream().anyMatch(settings::containsKey)) {
       findings.add("The method below was given on the command line.");
     } else {
@@ -63,11 +52,10 @@ final class MigrationDraft {
   }
 
   /** Drafts a migration that needs no commands, since it changes the machines itself. */
-  MigrationDraft(CommandSpec command, Layout layout, MigrationDefaults defaults) {
+  MigrationDraft(
+      CommandSpec command, MigrationSpec spec, Layout layout, MigrationDefaults defaults) {
     this.command = command;
-
-    addSource(layout.source());
-    command.commandLine().getParseResult().matchedOptionsSet().forEach(this::addGiven);
+    add(spec);
     settings.put(layout.newCluster() ? "by-log" : "by-members", "true");
     layout.installation().ifPresent(name -> settings.put("installation", scalar(name)));
     settings.putIfAbsent("source-hosts", list(layout.oldHosts()));
@@ -96,53 +84,25 @@ final class MigrationDraft {
     return isOn("hosts") && (isOn("by-members") || (isOn("by-log") && isOn("installation")));
   }
 
-  /** Includes what etcdctl's variables have set, since the next shell may not have them. */
-  private void addSource(ClientOptions source) {
-    settings.put("endpoints", list(source.endpoints()));
-    source.tls().caFile().ifPresent(file -> settings.put("cacert", scalar(file)));
-    source.tls().certificateFile().ifPresent(file -> settings.put("cert", scalar(file)));
-    source.tls().keyFile().ifPresent(file -> settings.put("key", scalar(file)));
-    source
-        .credentials()
-        .ifPresent(
-            login -> {
-              boolean hasFile =
-                  command.commandLine().getParseResult().hasMatchedOption("--password-file");
-              (hasFile ? settings : suggestions).put("user", scalar(login.user()));
-              suggestions.put("password-file", "/etc/lodestone/password");
-            });
-  }
+  private void add(MigrationSpec spec) {
+    spec.toSettings()
+        .forEach(
+            (name, value) ->
+                settings.put(name, value instanceof List<?> values ? list(values) : scalar(value)));
 
-  /** Without a password file, the login can only be suggested. */
-  private void addDestinationLogin(Credentials login) {
     if (settings.containsKey("to-password-file")) {
-      settings.put("to-user", scalar(login.user()));
-    } else if (command.commandLine().getParseResult().hasMatchedOption("--to-user")) {
-      suggestions.put("to-user", scalar(login.user()));
-      suggestions.put("to-password-file", "/etc/lodestone/to-password");
+      spec.source().login().user().ifPresent(user -> settings.putIfAbsent("to-user", scalar(user)));
     }
+    suggestLogin("user", "password-file", "/etc/lodestone/password");
+    suggestLogin("to-user", "to-password-file", "/etc/lodestone/to-password");
   }
 
-  private void addGiven(OptionSpec option) {
-    String name =
-        Stream.of(option.names())
-            .filter(one -> one.startsWith("--"))
-            .findFirst()
-            .orElseThrow()
-            .substring(2);
-    if (NOT_WRITTEN.contains(name) || option.inherited()) {
-      return;
+  /** Without a password file, a login can only be suggested. */
+  private void suggestLogin(String user, String passwordFile, String example) {
+    if (settings.containsKey(user) && !settings.containsKey(passwordFile)) {
+      suggestions.put(user, Objects.requireNonNull(settings.remove(user)));
+      suggestions.put(passwordFile, example);
     }
-    Object given = option.getValue();
-    Object value = given instanceof Optional<?> optional ? optional.orElseThrow() : given;
-    settings.putIfAbsent(
-        name,
-        value instanceof List<?> values
-            ? list(values)
-            : scalar(
-                value instanceof Path || value instanceof Boolean
-                    ? value
-                    : option.originalStringValues().get(0)));
   }
 
   private void addMethod(MethodChoice choice) {

@@ -1,44 +1,64 @@
 package io.lodestone.cli.migrate;
 
-import io.lodestone.cli.option.SettingsFile;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.relocation.MigrationSpec;
+import io.lodestone.settings.Booleans;
+import io.lodestone.settings.FilePaths;
+import io.lodestone.settings.SettingsGroup;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Stack;
-import picocli.CommandLine;
-import picocli.CommandLine.IParameterPreprocessor;
-import picocli.CommandLine.Model.ArgSpec;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
-/** The option {@code --config} of a command that needs only some settings of a migration. */
+/** The option {@code --config}, which names the file of a {@link MigrationSpec}. */
+@NullMarked
 final class MigrationFileOption {
+  static final Path DEFAULT_FILE = Path.of("migration.yaml");
+
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      preprocessor = SharedSettings.class,
-      description = "the YAML file used by 'migrate run'; options that follow it take precedence")
-  @SuppressWarnings("UnusedVariable") // its preprocessor puts what the file says in its place
+      description =
+          "YAML file with the options of 'migrate run' as keys, without the leading dashes; options on the command line take precedence")
   private Optional<Path> config = Optional.empty();
 
-  /** Reads the file as {@code migrate run} does, and keeps the settings that this command has. */
-  static final class SharedSettings implements IParameterPreprocessor {
-    @Override
-    @SuppressWarnings("JdkObsolete") // picocli's own interface
-    public boolean preprocess(
-        Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
-      int behind = Math.max(0, arguments.size() - 1);
-      CommandSpec run = new CommandLine(new MigrateRunCommand()).getCommandSpec();
-      try {
-        boolean read = new SettingsFile().preprocess(arguments, run, option, info);
-        arguments
-            .subList(behind, arguments.size())
-            .removeIf(setting -> command.findOption(setting.split("=", 2)[0]) == null);
-        return read;
-      } catch (ParameterException e) {
-        throw new ParameterException(command.commandLine(), e.getMessage(), e.getCause());
-      }
+  /**
+   * Reads the file; without one, nothing is set.
+   *
+   * @param otherwise is read if it exists, and the option is not given
+   */
+  MigrationSpec read(CommandSpec command, Optional<Path> otherwise) {
+    return config
+        .or(() -> otherwise.filter(Files::exists))
+        .map(
+            file ->
+                MigrationSpec.read(
+                    file,
+                    group -> {
+                      setOwnOption(
+                          command,
+                          group,
+                          "output",
+                          text -> MigrationSpec.constant(OutputOption.Form.class, text));
+                      setOwnOption(command, group, "output-file", FilePaths::parse);
+                      setOwnOption(command, group, "force", Booleans::required);
+                      setOwnOption(command, group, "merge", Booleans::required);
+                    }))
+        .orElse(MigrationSpec.EMPTY);
+  }
+
+  /** A file may also have the options that only this command has. They describe no migration. */
+  private static void setOwnOption(
+      CommandSpec command, SettingsGroup file, String name, Function<String, Object> parser) {
+    OptionSpec option = command.findOption("--" + name);
+    if (option != null) {
+      file.value(name, parser)
+          .filter(any -> option.originalStringValues().isEmpty())
+          .ifPresent(option::setValue);
     }
   }
 }

@@ -1,59 +1,36 @@
 package io.lodestone.cli.migrate;
 
-import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.setup.LocalCluster;
+import io.lodestone.backup.access.AccessRequest;
+import io.lodestone.backup.access.AccessResolver;
+import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
-import io.lodestone.cli.option.Converters;
-import io.lodestone.cli.option.SettingsFileOption;
-import io.lodestone.client.ClientOptions;
-import io.lodestone.client.ClusterSide;
-import io.lodestone.concurrent.Scheduler;
-import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.FenceKind;
-import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationOptions.Hooks;
-import io.lodestone.migrate.ProxyFleet;
-import io.lodestone.migrate.metrics.MigrationPages;
-import io.lodestone.migrate.plan.MethodChoice;
-import io.lodestone.relocation.Hosts;
-import io.lodestone.relocation.Layout;
-import io.lodestone.relocation.LayoutFinder;
-import io.lodestone.relocation.SshMachines;
-import io.lodestone.restore.InitialCluster;
-import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.remedy.RecoveryRemedy;
-import io.lodestone.settings.InvalidConfigException;
-import io.lodestone.settings.TextFile;
-import java.io.IOException;
+import io.lodestone.relocation.MigrationSpec;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import picocli.CommandLine;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that all commands on a migration share. */
-public final class MigrationSettings {
+/** The options that all commands on a migration share. They complete its file. */
+public final class MigrationSettings implements AccessOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  @Mixin
-  @SuppressWarnings("UnusedVariable") // it sets the other options
-  private final SettingsFileOption config = new SettingsFileOption();
+  @Mixin private final MigrationFileOption config = new MigrationFileOption();
 
   @Mixin private final MigrationDirOption directory = new MigrationDirOption();
+
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final DestinationOptions destination = new DestinationOptions();
   @Mixin private final StrategyOptions strategy = new StrategyOptions();
@@ -70,9 +47,8 @@ public final class MigrationSettings {
   @Option(
       names = "--to-initial-cluster-token",
       paramLabel = "TOKEN",
-      defaultValue = "etcd-cluster",
       description = "same as etcd's flag; default: etcd-cluster")
-  private String token = "etcd-cluster";
+  private Optional<String> token = Optional.empty();
 
   @Option(
       names = "--to-data-dir",
@@ -91,7 +67,7 @@ public final class MigrationSettings {
       description =
           "instead, replay everything into a running, empty destination through its API,"
               + " one transaction per revision; users and roles are copied only with --copy-users")
-  private boolean running;
+  private Optional<Boolean> running = Optional.empty();
 
   @Option(
       names = "--start-command",
@@ -116,7 +92,7 @@ public final class MigrationSettings {
           "for a source that writes faster than a destination can replay: keep a local"
               + " copy, and write and start the destination only after the source is fenced;"
               + " writers wait meanwhile")
-  private boolean lateSeed;
+  private Optional<Boolean> lateSeed = Optional.empty();
 
   @Option(
       names = "--fence",
@@ -126,7 +102,7 @@ public final class MigrationSettings {
               + " CORRUPT alarm, which your monitoring will report), auth (revokes write"
               + " permissions from roles; root can still write, and leases still expire), hook"
               + " (runs --fence-command), or none (you stop the writers yourself)")
-  private FenceKind fence = MigrationBuilder.DEFAULT_FENCE;
+  private Optional<FenceKind> fence = Optional.empty();
 
   @Option(
       names = "--fence-command",
@@ -176,7 +152,7 @@ public final class MigrationSettings {
       description =
           "keep running after the cutover and record the destination's writes, so that"
               + " 'migrate rollback' loses nothing; ends with 'migrate rollback' or 'migrate finish'")
-  private boolean keepWayBack;
+  private Optional<Boolean> keepWayBack = Optional.empty();
 
   @Option(
       names = {"--timeout", "--patience"},
@@ -184,21 +160,21 @@ public final class MigrationSettings {
       description =
           "how long to wait for the destination to start or come back, and for each"
               + " command; default: 10m")
-  private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
+  private Optional<Duration> timeout = Optional.empty();
 
   @Option(
       names = {"--poll-interval", "--look-interval"},
       paramLabel = "TIME",
       description =
           "how often to poll leases and compactions, which a watch does not report; default: 1s")
-  private Duration pollInterval = MigrationBuilder.DEFAULT_POLL_INTERVAL;
+  private Optional<Duration> pollInterval = Optional.empty();
 
   @Option(
       names = "--lease-grace",
       paramLabel = "TIME",
       description =
           "after the cutover, how long leases are kept alive for clients that are still switching; default: 30s")
-  private Duration leaseGrace = MigrationBuilder.DEFAULT_LEASE_GRACE;
+  private Optional<Duration> leaseGrace = Optional.empty();
 
   @Option(
       names = "--listen",
@@ -208,241 +184,102 @@ public final class MigrationSettings {
               + " free port; default: off")
   private Optional<InetSocketAddress> listen = Optional.empty();
 
-  /** Reads a settings file as {@code migrate run --config} does. */
+  private final Optional<Path> defaultFile;
+  private Optional<ConfiguredMigration> migration = Optional.empty();
+
+  /** Takes {@code migration.yaml} of the working directory, unless the options name a migration. */
+  MigrationSettings() {
+    this(Optional.of(MigrationFileOption.DEFAULT_FILE));
+  }
+
+  MigrationSettings(Optional<Path> defaultFile) {
+    this.defaultFile = defaultFile;
+  }
+
+  /** Reads a settings file for another program than the migration's commands. */
   public static MigrationOptions read(Path file) {
-    try {
-      return parse(List.of("--config", file.toString())).builder().options();
-    } catch (ParameterException | IOException e) {
-      if (e.getCause() instanceof InvalidConfigException mistakes) {
-        throw mistakes;
-      }
-      throw new InvalidConfigException(
-          e.getMessage(), "check it with: lodestone migrate plan --config " + file, e);
-    }
+    return read(
+        file,
+        new AccessResolver(
+            SettingsLocation.here(),
+            AccessRequest.SELECTS_NOTHING,
+            note -> LoggerFactory.getLogger(MigrationSettings.class).atInfo().log(note)));
   }
 
-  /** The settings among the options of a command that only accepts those of {@code migrate run}. */
-  static MigrationSettings givenTo(CommandLine.ParseResult given) {
-    List<String> arguments = new ArrayList<>();
-    for (CommandLine.Model.OptionSpec option : given.matchedOptionsSet()) {
-      if (option.hidden() && !option.inherited()) {
-        List<String> values =
-            option.typeInfo().isBoolean()
-                ? List.of(option.<Boolean>getValue().toString())
-                : option.originalStringValues();
-        values.forEach(value -> arguments.add(option.longestName() + "=" + value));
-      }
-    }
-    return parse(arguments);
+  static MigrationOptions read(Path file, AccessResolver access) {
+    MigrationSpec spec = MigrationSpec.read(file, group -> group.text("output"));
+    return new ConfiguredMigration(spec, access).builder().options();
   }
 
-  private static MigrationSettings parse(List<String> arguments) {
-    MigrationSettings settings = new MigrationSettings();
-    CommandLine line = new CommandLine(new MigrateRunCommand(settings));
-    line.setCaseInsensitiveEnumValuesAllowed(true)
-        .setExpandAtFiles(false)
-        .setOverwrittenOptionsAllowed(true);
-    Converters.register(line, line.getErr());
-    line.parseArgs(arguments.toArray(String[]::new));
-    return settings;
+  @Override
+  public void complete(AccessResolver access) {
+    boolean namesMigration =
+        directory.given().isPresent()
+            || source.namesTarget()
+            || !destination.given().endpoints().isEmpty();
+    migration =
+        Optional.of(
+            new ConfiguredMigration(
+                over(config.read(command, defaultFile.filter(any -> !namesMigration))), access));
   }
 
-  /** Serves the migration's metrics if that is requested. */
-  Optional<MetricsServer> openMetricsPort() {
-    return listen.map(
-        at ->
-            MigrationPages.serve(
-                at.getHostString(),
-                at.getPort(),
-                "--listen",
-                new MigrationDirectory(directory.path())));
-  }
-
-  /** Returns a builder with these options. Fails with a usage error if they do not fit together. */
-  MigrationBuilder builder() throws IOException {
-    ClientOptions to = destination();
-    MigrationBuilder migration =
-        Migration.builder(source(), to)
-            .directory(directory.path())
-            .fence(fence)
-            .hooks(
-                new Hooks(
-                    startCommand,
-                    stopCommand,
-                    fenceCommand,
-                    unfenceCommand,
-                    cutoverCommand,
-                    rollbackCommand))
-            .timeout(timeout)
-            .pollInterval(pollInterval)
-            .leaseGrace(leaseGrace);
-    requireConsistentFlags();
-    List<MemberSpec> members = newMembers();
-    requireOneForEachMember(members.size(), to.endpoints().size());
-    strategy.applyTo(migration, members, to.tls());
-    strategy.applyRetirement(migration, to);
-    if (strategy.changesMachines()) {
-      migration.machines(
-          new SshMachines(
-              strategy.layout(source(), members, to.endpoints()),
-              strategy.connect(timeout),
-              Scheduler.system()));
-      if (strategy.replacesMembers()) {
-        // This cutover stops no writer, so it need not wait for a request.
-        migration.cutoverWhenSteady();
-      }
-    }
-    dataDir.ifPresent(
-        parent -> migration.toDataDir(parent, InitialCluster.parse(token, initialCluster)));
-    storeDir.ifPresent(migration::toStoreDir);
-    if (running) {
-      migration.toRunning();
-    }
-    if (lateSeed) {
-      migration.lateSeed();
-    }
-    if (keepWayBack) {
-      migration.keepRollback();
-    }
-    proxies().ifPresent(migration::proxies);
-    return migration;
-  }
-
-  List<MemberSpec> newMembers() {
-    return initialCluster.isEmpty()
-        ? List.of()
-        : InitialCluster.parse(token, initialCluster).members();
-  }
-
-  /** Inspects both sides, and drafts the settings. With only the new hosts, it finds all else. */
-  MigrationDraft draft(Path folder) throws IOException, InterruptedException {
-    CommandLine.ParseResult given = command.commandLine().getParseResult();
-    if (given.hasMatchedOption("--to-endpoints") && !strategy.changesMachines()) {
-      return new MigrationDraft(command, source(), destination(), chooseMethod(), folder);
-    }
-    if (strategy.hosts() == 0) {
-      throw misuse("name the new machines with --hosts, or the destination with --to-endpoints");
-    }
-    ClientOptions member =
-        given.hasMatchedOption("--endpoints") ? source() : source.toClientOptions(localMember());
-    try (Hosts hosts = strategy.connect(timeout)) {
-      LayoutFinder finder = new LayoutFinder(member, strategy.installation(), hosts);
-      Layout layout = strategy.findLayout(finder);
-      return new MigrationDraft(command, layout, finder.defaults(layout, folder));
-    }
-  }
-
-  private ClientOptions localMember() throws IOException, InterruptedException {
-    try {
-      return LocalCluster.find(Machine.local(), strategy.installation()).member();
-    } catch (LodestoneException e) {
-      if (e.remedies().contains(RecoveryRemedy.NAME_INSTALLATION)) {
-        throw e;
-      }
-      throw new InvalidConfigException(
-          e.getMessage(),
-          "run this as root on a member's machine, or give --endpoints and its TLS options",
-          e);
-    }
-  }
-
-  private MethodChoice chooseMethod() throws IOException, InterruptedException {
-    boolean allowsLateSeed = fence != FenceKind.AUTH && strategy.hosts() == 0;
-    MethodChoice choice = MethodChoice.inspect(source(), destination(), newMembers());
-    return allowsLateSeed ? choice : choice.withoutLateSeed();
-  }
-
-  ClientOptions source() throws IOException {
-    return source.toClientOptions().forSide(ClusterSide.SOURCE);
-  }
-
-  ClientOptions destination() throws IOException {
-    return destination.toClientOptions(source);
-  }
-
-  /** One sentence for each option that has no effect. */
-  List<String> unusedOptions() {
-    return UnusedOptions.of(command, fence);
-  }
-
-  private Optional<ProxyFleet> proxies() throws IOException {
-    if (proxies.isEmpty() != proxyTokenFile.isEmpty()) {
-      throw misuse("--proxies and --proxy-token-file must be used together");
-    }
-    if (proxies.isEmpty()) {
-      return Optional.empty();
-    }
-    String token = TextFile.secret(proxyTokenFile.get(), proxyTokenFile.get().toString());
-    return Optional.of(new ProxyFleet(source.toClientOptions("--proxies", proxies), token));
-  }
-
-  private void requireConsistentFlags() {
-    if (Stream.of(dataDir.isPresent(), storeDir.isPresent(), running, strategy.replacesMembers())
-            .filter(is -> is)
-            .count()
-        != 1) {
-      throw misuse(
-          "a migration needs one destination: --to-data-dir, --to-store-dir, --to-running or --by-members");
-    }
-    if (fence == FenceKind.HOOK && (fenceCommand.isEmpty() || unfenceCommand.isEmpty())) {
-      throw misuse("--fence hook needs --fence-command and --unfence-command");
-    }
-    if (strategy.needsEarlySeed() && (dataDir.isEmpty() || lateSeed)) {
-      throw misuse("--by-log and --hosts need --to-data-dir, and cannot be used with --late-seed");
-    }
-    if (strategy.changesMachines() && !strategy.hasSourceHosts()) {
-      throw misuse(
-          (strategy.replacesMembers() ? "--by-members" : "--installation")
-              + " with --hosts needs the old members' machines in --source-hosts");
-    }
-    if (strategy.hosts() > 0 && (startCommand.isPresent() || stopCommand.isPresent())) {
-      throw misuse("--hosts cannot be used with --start-command or --stop-command");
-    }
-    if (lateSeed && (running || strategy.replacesMembers())) {
-      throw misuse("--late-seed needs --to-data-dir or --to-store-dir");
-    }
-    if (lateSeed && fence == FenceKind.AUTH) {
-      throw misuse(
-          "--late-seed copies users and roles, so it needs a fence that does not change them");
-    }
-    if (dataDir.isPresent() && initialCluster.isEmpty()) {
-      throw misuse(
-          "--to-data-dir needs the new members: --to-initial-cluster m1=http://10.0.0.1:2380,m2=...");
-    }
-  }
-
-  private void requireOneForEachMember(int members, int endpoints) {
-    if (strategy.replacesMembers() && members != endpoints) {
-      throw misuse(
-          "--by-members needs the new members in --to-initial-cluster, and one endpoint"
-              + " for each in --to-endpoints, in the same order");
-    }
-    if (strategy.changesMachines() && members != endpoints) {
-      throw misuse("--to-endpoints needs one endpoint for each member of --to-initial-cluster");
-    }
-    if (strategy.hosts() > 0 && strategy.hosts() != members) {
-      throw misuse(
-          "--hosts needs one host for each member of --to-initial-cluster, in the same order");
-    }
-  }
-
-  private ParameterException misuse(String what) {
-    return new ParameterException(command.commandLine(), what);
+  ConfiguredMigration migration() {
+    return migration.orElseThrow();
   }
 
   /**
-   * Returns the data directories that the migration writes, unless it delivers them to the hosts
-   * itself.
+   * Returns a builder with these settings. Fails with a usage error if they do not fit together.
    */
-  List<Path> seedDirectories() {
-    if (strategy.hosts() > 0) {
-      return List.of();
-    }
-    if (dataDir.isEmpty()) {
-      return storeDir.stream().toList();
-    }
-    return InitialCluster.parse(token, initialCluster).members().stream()
-        .map(member -> dataDir.get().resolve(member.name()))
-        .toList();
+  MigrationBuilder builder() {
+    return migration().builder();
+  }
+
+  private MigrationSpec over(MigrationSpec file) {
+    return new MigrationSpec(
+        source.given().or(file.source()),
+        over(file.destination()),
+        strategy.method(file.method(), lateSeed, running),
+        over(file.hooks()),
+        strategy.machines(file.machines()),
+        over(file.cutover()),
+        over(file.run()));
+  }
+
+  private MigrationSpec.Destination over(MigrationSpec.Destination file) {
+    return new MigrationSpec.Destination(
+        destination.given().or(file.access()),
+        strategy.peerTls().or(file.peerTls()),
+        initialCluster.isEmpty() ? file.initialCluster() : initialCluster,
+        token.or(file::token),
+        dataDir.or(file::dataDir),
+        storeDir.or(file::storeDir));
+  }
+
+  private Hooks over(Hooks file) {
+    return new Hooks(
+        startCommand.or(file::start),
+        stopCommand.or(file::stop),
+        fenceCommand.or(file::fence),
+        unfenceCommand.or(file::unfence),
+        cutoverCommand.or(file::cutover),
+        rollbackCommand.or(file::rollback));
+  }
+
+  private MigrationSpec.Cutover over(MigrationSpec.Cutover file) {
+    return new MigrationSpec.Cutover(
+        fence.or(file::fence),
+        proxies.isEmpty() ? file.proxies() : proxies,
+        proxyTokenFile.or(file::proxyTokenFile),
+        keepWayBack.or(file::keepRollback),
+        leaseGrace.or(file::leaseGrace),
+        file.whenSteady());
+  }
+
+  private MigrationSpec.Run over(MigrationSpec.Run file) {
+    return new MigrationSpec.Run(
+        directory.given().or(file::directory),
+        timeout.or(file::timeout),
+        pollInterval.or(file::pollInterval),
+        listen.or(file::listen));
   }
 }

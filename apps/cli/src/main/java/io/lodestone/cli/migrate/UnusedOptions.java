@@ -1,13 +1,12 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.migrate.FenceKind;
+import io.lodestone.relocation.MigrationSpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Finds the options of a migration that have no effect. They only warn, since earlier releases
@@ -15,16 +14,16 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 @NullMarked
 final class UnusedOptions {
-  private final CommandSpec command;
+  private final Map<String, Object> settings;
   private final List<String> found = new ArrayList<>();
 
-  private UnusedOptions(CommandSpec command) {
-    this.command = command;
+  private UnusedOptions(MigrationSpec spec) {
+    this.settings = spec.toSettings();
   }
 
   /** One sentence for each such option. */
-  static List<String> of(CommandSpec command, FenceKind fence) {
-    return new UnusedOptions(command).find(fence);
+  static List<String> of(MigrationSpec spec) {
+    return new UnusedOptions(spec).find(spec.cutover().fenceKind());
   }
 
   private List<String> find(FenceKind fence) {
@@ -62,7 +61,6 @@ final class UnusedOptions {
   }
 
   private boolean has(String name) {
-    OptionSpec option = command.findOption(name);
-    return !option.originalStringValues().isEmpty() && !Objects.equals(option.getValue(), false);
+    return !settings.getOrDefault(name.substring("--".length()), false).equals(false);
   }
 }

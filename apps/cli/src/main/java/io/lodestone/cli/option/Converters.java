@@ -89,7 +89,7 @@ public final class Converters {
    * Makes a converter of {@code reader}. A refusal becomes an exception that picocli reports with
    * the option's name.
    */
-  private static <T> ITypeConverter<T> by(Function<String, T> reader) {
+  public static <T> ITypeConverter<T> by(Function<String, T> reader) {
     return text -> {
       try {
         return reader.apply(text);

@@ -5,6 +5,7 @@ import io.lodestone.restore.machine.RemoteProgram;
 import io.lodestone.restore.machine.SshLogin;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Option;
 
@@ -17,7 +18,7 @@ public final class SshOptions {
       names = "--ssh",
       paramLabel = "COMMAND",
       description = "the ssh command and its options, separated by spaces; default: ssh")
-  private String ssh = "ssh";
+  private Optional<String> ssh;
 
   @Option(
       names = "--remote-command",
@@ -25,17 +26,35 @@ public final class SshOptions {
       description =
           "the command that runs this program as root on those machines, such as 'doas"
               + " lodestone'; default: lodestone, through 'sudo -n' unless the login is root")
-  private String remoteCommand = DEFAULT_COMMAND;
+  private Optional<String> remoteCommand;
+
+  public SshOptions() {
+    this(Optional.empty(), Optional.empty());
+  }
+
+  public SshOptions(Optional<String> ssh, Optional<String> remoteCommand) {
+    this.ssh = ssh;
+    this.remoteCommand = remoteCommand;
+  }
+
+  public Optional<String> ssh() {
+    return ssh;
+  }
+
+  public Optional<String> remoteCommand() {
+    return remoteCommand;
+  }
 
   boolean hasRemoteCommand() {
-    return !remoteCommand.equals(DEFAULT_COMMAND);
+    return !remoteCommand.orElse(DEFAULT_COMMAND).equals(DEFAULT_COMMAND);
   }
 
   public RemoteProgram programOn(String host) throws IOException, InterruptedException {
     List<String> login =
-        SshLogin.to(host.strip(), Splitter.on(' ').omitEmptyStrings().splitToList(ssh));
+        SshLogin.to(
+            host.strip(), Splitter.on(' ').omitEmptyStrings().splitToList(ssh.orElse("ssh")));
     return hasRemoteCommand()
-        ? new RemoteProgram(host.strip(), login, remoteCommand)
+        ? new RemoteProgram(host.strip(), login, remoteCommand.orElseThrow())
         : RemoteProgram.on(host.strip(), login);
   }
 }

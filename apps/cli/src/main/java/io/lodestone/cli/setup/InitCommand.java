@@ -26,7 +26,7 @@ import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
-import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterAccess;
 import io.lodestone.operator.client.StatefulSetSetup;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStores;
@@ -364,13 +364,18 @@ public final class InitCommand implements Callable<Integer> {
   private BackupSetup describe(MachineSetup machines, SettingsLocation location)
       throws IOException, InterruptedException {
     String address = repository.orElseThrow(() -> misuse("specify the REPOSITORY for the backups"));
-    Optional<LocalCluster> local = findLocal(machines, location);
-    ClientOptions source =
-        local.isPresent()
-            ? cluster.toClientOptions(local.get().member())
-            : cluster.toClientOptions();
-    BackupSetup setup = BackupSetup.of(source, address, machines.settings());
-    local.ifPresent(any -> setup.keepingFiles());
+    Optional<String> naming =
+        cluster.namesTarget()
+            ? Optional.of("--endpoints")
+            : location.variable("ETCDCTL_ENDPOINTS").map(any -> "ETCDCTL_ENDPOINTS");
+    BackupSetup setup =
+        naming.isPresent()
+            ? ofNamedCluster(machines, naming.get(), address)
+            : BackupSetup.of(
+                    cluster.toClientOptions(findLocal(machines).member()),
+                    address,
+                    machines.settings())
+                .keepingFiles();
     setup.countingRows(this::showRows);
 
     keyset
@@ -396,15 +401,30 @@ public final class InitCommand implements Callable<Integer> {
     return setup;
   }
 
-  /** Empty if the command line or etcdctl's variables name the cluster. */
-  private Optional<LocalCluster> findLocal(MachineSetup machines, SettingsLocation location)
+  /** Endpoints that include this machine's member get its TLS files, and have its files kept. */
+  private BackupSetup ofNamedCluster(MachineSetup machines, String naming, String address)
       throws IOException, InterruptedException {
-    if (command.commandLine().getParseResult().hasMatchedOption("--endpoints")
-        || location.variable("ETCDCTL_ENDPOINTS").isPresent()) {
-      return Optional.empty();
+    ClusterAccess named = cluster.choice().access();
+    Optional<LocalCluster> local = LocalCluster.among(machines.machine(), named.members());
+    if (local.isEmpty()) {
+      say(
+          "only the data are backed up, since "
+              + naming
+              + " names no member whose files this user can read here");
+      return BackupSetup.of(cluster.toClientOptions(), address, machines.settings());
     }
+    say("found etcd, set up by " + local.get().kind());
+    ClusterAccess completed =
+        named
+            .withSchemes()
+            .withTls(named.tls().or(ClusterAccess.Tls.of(local.get().member().tls())));
+    return BackupSetup.of(cluster.choice().toClientOptions(completed), address, machines.settings())
+        .keepingFiles();
+  }
+
+  private LocalCluster findLocal(MachineSetup machines) throws IOException, InterruptedException {
     try {
-      return Optional.of(machines.findCluster());
+      return machines.findCluster();
     } catch (LodestoneException e) {
       String other = e.remedies().isEmpty() ? e.hint() + "; or " : "";
       throw new InvalidConfigException(

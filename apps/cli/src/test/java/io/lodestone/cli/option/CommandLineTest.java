@@ -333,7 +333,7 @@ final class CommandLineTest {
         .contains("m.yaml:2:16: 'start-command' must be a single value");
     Files.writeString(settings, "to-endpoints: a:1\nto-running: yes\npatience: soon\n");
     assertThat(Cli.run("migrate", "plan", "--config", settings.toString()).err())
-        .contains("'--patience': 'soon' is not a positive duration (m.yaml:3)");
+        .contains("m.yaml:3:11: patience: 'soon' is not a positive duration");
   }
 
   @ParameterizedTest
@@ -344,6 +344,6 @@ final class CommandLineTest {
     Path settings = folder.resolve("m.yaml");
     Files.writeString(settings, "to-endpoints: a:1\n" + name + ": soon\n");
     assertThat(Cli.run("migrate", "plan", "--config", settings.toString()).err())
-        .contains("'--" + name + "': 'soon' is not a positive duration (m.yaml:2)");
+        .contains("m.yaml:2:", name + ": 'soon' is not a positive duration");
   }
 }

@@ -1,0 +1,114 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.api.BuildInfo;
+import io.lodestone.api.ShellWords;
+import io.lodestone.cli.option.SshOptions;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Scheduler;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.migrate.MigrationBuilder;
+import io.lodestone.relocation.Hosts;
+import io.lodestone.relocation.Layout;
+import io.lodestone.relocation.MigrationSpec;
+import io.lodestone.relocation.SshHosts;
+import io.lodestone.relocation.SshMachines;
+import io.lodestone.restore.machine.MemberDelivery;
+import io.lodestone.restore.machine.MemberRetirement;
+import io.lodestone.restore.machine.RemoteProgram;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
+
+/** Reaches the machines of a migration over ssh. Immutable. */
+@NullMarked
+record MigrationHosts(MigrationSpec spec) {
+  Hosts connect() {
+    return new SshHosts(
+        host -> programOn(host).command("migrate receive --serve"), spec.run().timeoutOrDefault());
+  }
+
+  /** Copies this program to a machine that lacks this build. */
+  private RemoteProgram programOn(String host) throws IOException, InterruptedException {
+    // A migration outlives its terminal, so its connections must too.
+    RemoteProgram program =
+        new SshOptions(spec.machines().ssh(), spec.machines().remoteCommand())
+            .programOn(host)
+            .ignoringHangup();
+    return RemoteProgram.installedFolder().isEmpty()
+        ? program
+        : program.withBuild(
+            "lodestone " + BuildInfo.current(),
+            step ->
+                LoggerFactory.getLogger(MigrationHosts.class)
+                    .atInfo()
+                    .addKeyValue("host", host)
+                    .log("copying Lodestone to /opt"));
+  }
+
+  void applyTo(MigrationBuilder migration, ClientOptions source, ClientOptions destination) {
+    List<String> hosts = spec.machines().hosts();
+    List<MemberSpec> members = spec.destination().members();
+    if (!hosts.isEmpty() && !spec.method().byMembers()) {
+      migration.hosts(
+          (member, directory) -> {
+            String host = hosts.get(members.indexOf(member));
+            MemberDelivery.send(
+                host, programOn(host).command("migrate receive --calls"), member, directory);
+          });
+    }
+    spec.machines().retireCommand().ifPresent(migration::retireCommand);
+    if (spec.changesMachines()) {
+      migration.machines(
+          new SshMachines(
+              layout(source, members, destination.endpoints()), connect(), Scheduler.system()));
+      if (spec.method().byMembers()) {
+        // This cutover stops no writer, so it need not wait for a request.
+        migration.cutoverWhenSteady();
+      }
+    } else if (!spec.machines().sourceHosts().isEmpty()) {
+      migration.retirement(() -> retireSource(destination));
+    }
+  }
+
+  private Layout layout(ClientOptions source, List<MemberSpec> members, List<Endpoint> endpoints) {
+    List<String> hosts = spec.machines().hosts();
+    return new Layout(
+        source,
+        spec.machines().sourceHosts(),
+        IntStream.range(0, hosts.size())
+            .mapToObj(
+                i ->
+                    new Layout.Target(
+                        hosts.get(i),
+                        members.get(i).name(),
+                        URI.create(members.get(i).peerUrls().get(0)),
+                        URI.create(endpoints.get(i).toString())))
+            .toList(),
+        spec.machines().installation(),
+        /* newCluster= */ !spec.method().byMembers());
+  }
+
+  private void retireSource(ClientOptions destination) throws IOException, InterruptedException {
+    List<String> inUse;
+    try (EtcdConnection cluster = EtcdConnection.open(destination)) {
+      inUse =
+          cluster.memberList().stream()
+              .flatMap(member -> member.getPeerURLsList().stream())
+              .toList();
+    }
+    String arguments =
+        "migrate receive --calls"
+            + spec.machines()
+                .installation()
+                .map(name -> " --installation " + ShellWords.quote(name))
+                .orElse("");
+    for (String host : spec.machines().sourceHosts()) {
+      MemberRetirement.request(host, programOn(host).command(arguments), inUse);
+    }
+  }
+}
