@@ -9,6 +9,7 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,6 +52,9 @@ final class InterruptedInitTest {
       assertThat(Files.readString(keyset)).isEqualTo(key);
       assertThat(Cli.run("backup", "get", "key", "--config=" + settings).succeeded().out())
           .contains("value");
+
+      init[init.length - 1] = "--endpoints=127.0.0.1:" + FreePorts.take();
+      assertThat(Cli.run(init).err()).contains("already contains settings, whose endpoint differs");
     }
   }
 

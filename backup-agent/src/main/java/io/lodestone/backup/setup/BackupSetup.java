@@ -350,6 +350,9 @@ public final class BackupSetup {
             requireSame(
                 "notification command",
                 receivers.command().equals(List.of(program.toAbsolutePath().toString()))));
+    // Clusters that were set up alike have the same id.
+    requireSame(
+        "endpoint", cluster.endpoints().stream().anyMatch(settings.source().endpoints()::contains));
     try (EtcdConnection connection = EtcdConnection.open(cluster)) {
       requireSame("cluster", connection.clusterId() == earlier.lineage().clusterId());
     }
