@@ -344,7 +344,8 @@ public final class BackupRepository extends RestoreSource {
   }
 
   private RepositoryOrSnapshot opener() {
-    RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(address).withArchives(archives);
+    RepositoryOrSnapshot opener =
+        RepositoryOrSnapshot.at(address).withKeyset(cipher).withArchives(archives);
     return credentials.map(opener::withCredentials).orElse(opener);
   }
 

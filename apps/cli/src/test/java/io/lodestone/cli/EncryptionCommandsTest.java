@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An encrypted backup of a real etcd: with its keys as any other, without them of no use. */
 final class EncryptionCommandsTest {
@@ -72,6 +74,34 @@ final class EncryptionCommandsTest {
       assertThat(SourceSampler.sample(restored.cluster().channel(0), expected.revision()))
           .isEqualTo(expected);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void encryptsExistingBackup(boolean trusting) throws Exception {
+    String keys = folder.resolve("keys.json").toString();
+    String plain = " --repository " + folder.resolve("repository");
+    String keyed = plain + " --keyset " + keys;
+    Cli.report("backup", "keygen", "--file", keys);
+    try (EtcdCluster source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("m")).start()) {
+      String run = "backup run --until-caught-up --endpoints " + source.endpoints().get(0);
+      source.etcdctl("put", "key", "before");
+      Cli.report(Cli.words(run + plain));
+      source.etcdctl("put", "key", "between");
+      source.etcdctl("compaction", "3");
+      Cli.report(Cli.words(run + keyed + (trusting ? " --allow-unauthenticated" : "")));
+      source.etcdctl("put", "key", "after");
+      Cli.report(Cli.words(run + keyed));
+    }
+
+    assertThat(Cli.run(Cli.words("backup get key" + keyed)).succeeded().out()).contains("after");
+    Cli.run(Cli.words("restore" + keyed + " --data-dir " + folder.resolve("new"))).succeeded();
+    String early = "backup get key --at 2" + keyed;
+    Cli.Outcome strict = Cli.run(Cli.words(early));
+    assertThat(strict.out() + strict.err())
+        .contains(trusting ? "before" : "--allow-unauthenticated");
+    assertThat(Cli.run(Cli.words(early + " --allow-unauthenticated")).succeeded().out())
+        .contains("before");
   }
 
   @Test

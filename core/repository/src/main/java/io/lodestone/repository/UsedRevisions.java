@@ -22,6 +22,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record UsedRevisions(long backedUp, List<ClusterStart> starts) {
+  /**
+   * Starts and headers are not authenticated. A higher number in them is ignored, so that a forger
+   * cannot make a restored cluster's revision overflow, even in clients that hold it in a double.
+   */
+  private static final long HIGHEST_CREDIBLE = 1L << 50;
+
   public UsedRevisions {
     starts = List.copyOf(starts);
   }
@@ -37,9 +43,12 @@ public record UsedRevisions(long backedUp, List<ClusterStart> starts) {
     List<ClusterStart> starts = new ArrayList<>();
     for (Lineage lineage : lineages) {
       EntryLog log = origins.log(lineage);
-      backedUp =
-          Math.max(backedUp, RepositoryDescriber.tail(log).map(LogTail::revision).orElse(0L));
-      starts.addAll(new ClusterStarts(log).list());
+      long end = RepositoryDescriber.tail(log).map(LogTail::revision).orElse(0L);
+      backedUp = end <= HIGHEST_CREDIBLE ? Math.max(backedUp, end) : backedUp;
+      new ClusterStarts(log)
+          .list().stream()
+              .filter(start -> start.startRevision() <= HIGHEST_CREDIBLE)
+              .forEach(starts::add);
     }
     return new UsedRevisions(backedUp, starts);
   }

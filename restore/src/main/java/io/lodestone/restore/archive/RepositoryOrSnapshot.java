@@ -3,6 +3,7 @@ package io.lodestone.restore.archive;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
@@ -108,9 +109,18 @@ public final class RepositoryOrSnapshot {
     }
   }
 
-  /** Returns the address as that of a snapshot. */
+  /**
+   * Returns the address as that of a snapshot. Fails if the keyset has to vouch for what is read,
+   * since anyone who can write to a bucket can put a snapshot in the place of its repository.
+   */
   public SnapshotArchive archive() {
     SnapshotArchive archive = SnapshotArchive.at(address);
+    if (cipher.requiresAuthentication()) {
+      throw new UnauthenticatedException(
+          archive.name(),
+          "this is a snapshot, not a repository. If you meant to read one, leave out the keyset,"
+              + " or allow unauthenticated backups");
+    }
     return archives.apply(credentials.map(archive::withCredentials).orElse(archive));
   }
 

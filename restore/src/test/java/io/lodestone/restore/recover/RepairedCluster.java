@@ -61,6 +61,9 @@ final class RepairedCluster implements AutoCloseable {
   private final EtcdCluster.Plan plan;
   private final List<String> flags;
 
+  /** The keyset with which a repair reads. The backup is written without one. */
+  ContentCipher keys = ContentCipher.NONE;
+
   /** Is called with the name of each step. */
   Consumer<String> atStep = step -> {};
 
@@ -126,9 +129,7 @@ final class RepairedCluster implements AutoCloseable {
   StartupRepair.Result repair(int member) throws IOException, InterruptedException {
     return StartupRepair.ofUnit(machine(member), Optional.empty())
         .run(
-            () ->
-                RecoverySource.repository(
-                    repository.toString(), ContentCipher.NONE, Optional.empty()),
+            () -> RecoverySource.repository(repository.toString(), keys, Optional.empty()),
             new RecoveryListener() {
               @Override
               public void repaired(RepairNote note) {

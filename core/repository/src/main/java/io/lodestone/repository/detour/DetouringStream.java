@@ -2,6 +2,7 @@ package io.lodestone.repository.detour;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Compaction;
@@ -30,7 +31,7 @@ public final class DetouringStream implements RevisionStream {
 
   private volatile RevisionStream stream;
   private boolean detoured;
-  private boolean reached;
+  private OptionalLong complete = OptionalLong.empty();
   private boolean ended;
   private OptionalLong finished = OptionalLong.empty();
 
@@ -51,7 +52,7 @@ public final class DetouringStream implements RevisionStream {
       try {
         Optional<StreamItem> item = stream.poll(maxWait);
         if (item.isPresent() && item.get() instanceof Complete mark) {
-          reached = mark.revision() == revision;
+          complete = OptionalLong.of(mark.revision());
         }
         return detoured ? item.map(this::relativeToBase) : item;
       } catch (LodestoneException e) {
@@ -71,6 +72,15 @@ public final class DetouringStream implements RevisionStream {
   }
 
   private void avoid(LodestoneException failure) throws IOException {
+    boolean reached = complete.equals(OptionalLong.of(revision));
+    if (failure instanceof UnauthenticatedException forged && complete.isPresent()) {
+      if (!reached) {
+        throw forged.after(complete.getAsLong());
+      }
+      ended = true;
+      unneeded.accept(new Damage(forged.object(), forged.getMessage()));
+      return;
+    }
     Damage damage = Damage.orRethrow(failure);
     if (reached) {
       ended = true;

@@ -12,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
 public final class UnauthenticatedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
+  private final String object;
+
   public UnauthenticatedException(String object) {
     this(
         object,
@@ -26,6 +28,18 @@ public final class UnauthenticatedException extends LodestoneException {
             + object
             + ": anyone who can write to the repository could have made it",
         hint);
+    this.object = object;
     remediedBy(RepositoryRemedy.ALLOW_UNAUTHENTICATED);
+  }
+
+  /** The object's name in its repository. */
+  public String object() {
+    return object;
+  }
+
+  /** The same failure of a reader that had come as far as {@code revision}. */
+  public UnauthenticatedException after(long revision) {
+    return new UnauthenticatedException(
+        object, "revision " + revision + " is the last before it; " + hint());
   }
 }

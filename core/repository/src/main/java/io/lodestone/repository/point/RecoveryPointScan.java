@@ -60,7 +60,8 @@ final class RecoveryPointScan {
       if (!newestFirst.isEmpty() && !hasFetched && ReadAhead.isRemote(log)) {
         fetchAroundExpired(seq);
       }
-      seq = passBackwards(seq);
+      // A forged header can name a later entry as its base.
+      seq = Math.min(passBackwards(seq), seq - 1);
     }
     return new RecoveryPointIndex(log, Lists.reverse(newestFirst), lastSeq, damage);
   }
