@@ -65,7 +65,7 @@ final class LinksTest {
         && (parts.length == 1 || ManualPage.read(target).anchors().contains(parts[1]));
   }
 
-  private static List<Path> sources() throws IOException {
+  static List<Path> sources() throws IOException {
     List<Path> sources = new ArrayList<>();
     Files.walkFileTree(
         ManualPage.PROJECT,
