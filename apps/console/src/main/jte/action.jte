@@ -17,6 +17,9 @@
             <li>${effect}</li>
           @endfor
         </ul>
+        @for(String note : page.plan().notes())
+          <p class="notice">${note}</p>
+        @endfor
         @if(!page.options().isEmpty())
           <form class="row" action="${frame.here().path()}" data-submits>
             @template.part.hidden(values = new Link("", page.parameters()).without("overwrite").without("deleteExtra").parameters())

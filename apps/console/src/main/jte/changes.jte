@@ -36,6 +36,9 @@
       @template.part.deletions(frame = frame)
     @endif
   @else
+    @if(page.lag().isPresent())
+      <p class="notice warning">${Formats.sentence(page.lag().get())}</p>
+    @endif
     <form class="row search" action="${frame.here().path()}" role="search">
       @template.part.hidden(values = frame.here().without("prefix").without("text").parameters())
       <input class="data" name="prefix" aria-label="Key prefix" placeholder="Key prefix" autocomplete="off" autocapitalize="off" spellcheck="false" value="${frame.parameter("prefix")}">
@@ -68,7 +71,10 @@
                 @if(group.changes().size() > group.shown())<p class="muted">and ${Formats.number(group.changes().size() - group.shown())} more</p>@endif
               </div>
               @if(frame.mayChange() && group.hasEarlierState())
-                <a class="undo" href="${frame.bringBack(group.path(), group.changes().size(), write.get().revision() - 1, kubernetes).with("overwrite", group.has(Kind.DELETED) ? "" : "true").href()}">Bring back the state before this…</a>
+                !{var undo = frame.undo(group, kubernetes);}
+                @if(undo.isPresent())
+                  <a class="undo" href="${undo.get().href()}">Bring back the state before this…</a>
+                @endif
               @endif
             </li>
           @endfor

@@ -62,6 +62,14 @@
         </li>
       @endfor
     </ul>
+    <div>
+      @if(!page.deletions().items().isEmpty() || page.deletions().failure().isPresent())
+        <section class="card" aria-labelledby="deletions-title">
+          <h2 id="deletions-title">Recent deletions</h2>
+          <ul class="deletions">@template.part.deletionRows(frame = frame, list = page.deletions())</ul>
+        </section>
+      @endif
+    </div>
     <section class="card" aria-labelledby="members-title">
       <h2 id="members-title">Members</h2>
       <table class="stacks dense members">

@@ -49,6 +49,16 @@
           @endfor
         </tbody>
       </table></div>
+      @if(!page.deletions().isEmpty())
+        <section class="card" aria-labelledby="deletions-title">
+          <h2 id="deletions-title">Recent deletions</h2>
+          <ul class="deletions">
+            @for(var list : page.deletions().values())
+              @template.part.deletionRows(frame = frame, list = list, withCluster = true)
+            @endfor
+          </ul>
+        </section>
+      @endif
     @endif
   </div>
 `)

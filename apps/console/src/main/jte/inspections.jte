@@ -42,8 +42,8 @@
   @else
     <div class="card empty">
       <h2>This cluster has not been inspected yet</h2>
-      <p>To inspect it every hour and store the findings with the backup, add this to the agent's settings:</p>
-      @template.part.command(text = "schedules:\n  inspect: 0 0 * * * ?")
+      <p>An agent that <code>lodestone init</code> has set up inspects it every hour, so its first findings appear here within the hour. Any other agent needs this in its settings:</p>
+      @template.part.command(text = "schedules:\n  inspect: every hour")
     </div>
   @endif
 `)

@@ -11,12 +11,27 @@
     <div id="job" role="status" data-live="${page.state() == Job.State.RUNNING ? "fast" : null}">
       @if(page.failure().isPresent())
         @template.part.failure(failure = page.failure().get())
+      @elseif(!page.missing().isEmpty())
+        <p class="notice warning"><b>Not everything is back.</b> <span>${page.text()}</span></p>
       @elseif(page.state() == Job.State.DONE)
         <p class="notice fine"><b>Done.</b> <span>${page.text()}</span></p>
       @else
         <p class="notice running"><b>Running…</b> <span>${page.text().isEmpty() ? "You can leave this page." : page.text()}</span></p>
       @endif
+      @if(!page.missing().isEmpty())
+        <section class="card" aria-labelledby="missing-title">
+          <h2 id="missing-title">What is not back</h2>
+          <div class="padded"><ul class="effects">
+            @for(String line : page.missing())
+              <li><bdi>${line}</bdi></li>
+            @endfor
+          </ul></div>
+        </section>
+      @endif
+      <p class="row"><a class="button primary" href="${page.resultPage().href()}">Continue</a> <a class="button" href="/activity">Activity</a></p>
+      @for(String step : page.next())
+        <p class="notice warning next"><b>Next:</b> <bdi>${step}</bdi></p>
+      @endfor
     </div>
-    <p class="row"><a class="button primary" href="${page.resultPage().href()}">Continue</a> <a class="button" href="/activity">Activity</a></p>
   </div>
 `)

@@ -17,7 +17,7 @@
       @if(page.revision().isPresent() && (page.differsFromPresent() || page.kubernetes()))
         <a class="button" href="${frame.to("compare").with("key", page.key()).with("from", page.revision().get()).href()}">Compare with now</a>
         @if(frame.mayChange() && page.stored().isPresent())
-          <a class="button primary" href="${(page.kubernetes() ? frame.action("restore-objects").with("at", page.revision().get()) : frame.action("restore-key").with("version", page.revision().get()).with("revision", page.presentRevision().get())).with("key", page.key()).href()}">Bring this back…</a>
+          <a class="button primary" href="${(frame.asksForDeletion() ? frame.restoring(page.kubernetes() ? "restore-objects" : "restore-prefix") : page.kubernetes() ? frame.action("restore-objects").with("at", page.revision().get()) : frame.action("restore-key").with("version", page.revision().get()).with("revision", page.presentRevision().get())).with("key", page.key()).href()}">Bring this back…</a>
         @endif
       @elseif(page.revision().isEmpty() && frame.mayChange() && !page.kubernetes())
         @if(page.stored().isPresent())

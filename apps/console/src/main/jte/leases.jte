@@ -21,7 +21,7 @@
                 @for(var key : lease.keys())
                   <a class="data line" href="${frame.to("key").with("key", key).href()}"><bdi>${Formats.key(key)}</bdi></a>
                 @endfor
-                <span class="muted">${lease.keyCount().map(count -> count == 0 ? "no keys (backup agents use such a lease to elect the active one)" : count > lease.keys().size() ? "and " + Formats.number(count - lease.keys().size()) + " more" : "").orElse("too many keys to list")}</span>
+                <span class="muted">${lease.keyCount().map(count -> count == 0 ? "no keys" : count > lease.keys().size() ? "and " + Formats.number(count - lease.keys().size()) + " more" : "").orElse("too many keys to list")}</span>
               </td>
             </tr>
           @endfor

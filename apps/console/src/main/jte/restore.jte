@@ -16,19 +16,24 @@
       @if(page.laterLineages().isPresent() && page.target() != Target.KEYS)
         <p class="notice warning">${Formats.sentence(page.laterLineages().get())}</p>
       @endif
+      @if(page.lag().isPresent())
+        <p class="notice warning">${Formats.sentence(page.lag().get())}</p>
+      @endif
       <p class="muted">The restore reads ${Formats.bytes((double) page.bytes())}: the base taken at ${Formats.shortTime(page.baseAt(), frame.now())} and the changes after it.${page.estimatedSeconds().isPresent() ? " Based on the last drill, that takes about " + Formats.seconds(Math.max(1, page.estimatedSeconds().getAsDouble())) + "." : ""}</p>
     </div>
   </section>
   <section class="card" aria-labelledby="step-2">
     <h2 id="step-2"><span class="step">2</span> Choose a target</h2>
     <div class="padded choices">
-      @for(var choice : List.of(List.of("keys", "Keys, into this cluster", "Undo accidental deletions or changes."), List.of("recover", "The whole cluster, in place", "Stops, restores and restarts every member."), List.of("etcd", "A new etcd cluster", "Writes a data directory for each member."), List.of("store", "A Lodestone store", "Inspect the data, or serve it."), List.of("snapshot", "A snapshot file", "For etcdutl, or to share.")))
-        <a href="${frame.then("restore").with("target", choice.get(0)).href()}" aria-current="${Formats.token(page.target()).equals(choice.get(0)) ? "true" : null}"><b>${choice.get(1)}</b> <span class="muted">${choice.get(2)}</span></a>
+      @for(var choice : List.of(List.of("keys", page.kubernetes() ? "Objects, into this cluster" : "Keys, into this cluster", "Undo accidental deletions or changes."), List.of("recover", "The whole cluster, in place", "Stops, restores and restarts every member."), List.of("etcd", "A new etcd cluster", "Writes a data directory for each member."), List.of("store", "A Lodestone store", "Inspect the data, or serve it."), List.of("snapshot", "A snapshot file", "For etcdutl, or to share.")))
+        @if(page.recoverable() || !choice.get(0).equals("recover"))
+          <a href="${frame.then("restore").with("target", choice.get(0)).href()}" aria-current="${Formats.token(page.target()).equals(choice.get(0)) ? "true" : null}"><b>${choice.get(1)}</b> <span class="muted">${choice.get(2)}</span></a>
+        @endif
       @endfor
     </div>
   </section>
   <section class="card" aria-labelledby="step-3">
-    <h2 id="step-3"><span class="step">3</span> ${page.target() == Target.KEYS ? "Choose the keys" : page.target() == Target.RECOVER ? "Review the plan, then run it as root" : "Run this on the target machine"}</h2>
+    <h2 id="step-3"><span class="step">3</span> ${page.target() == Target.KEYS ? (page.kubernetes() ? "Choose the objects" : "Choose the keys") : page.target() == Target.RECOVER ? "Review the plan, then run it as root" : "Run this on the target machine"}</h2>
     <div class="padded stack">
       @if(page.recovery().isPresent())
         @template.part.recovery(frame = frame, plan = page.recovery().get(), command = page.command().get())
@@ -43,15 +48,21 @@
         </form>
         @template.part.command(text = page.command().get())
         <p class="muted">${page.target() == Target.ETCD ? "Then stop the old members, copy each directory to the member it is named after, and start the members." : page.target() == Target.STORE ? "Then serve it with lodestone store --data-dir." : "Restore the file with etcdutl snapshot restore."}${page.command().get().matches("(?s).*--repository '?(s3|minio)://.*") ? " Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY for the bucket first." : ""}</p>
+      @elseif(frame.mayChange() && page.kubernetes())
+        <form class="row search" action="${frame.restoring("restore-objects").path()}">
+          @template.part.hidden(values = frame.restoring("restore-objects").with("all", "true").parameters())
+          <input class="data" name="objects" aria-label="Objects" placeholder="ns/shop, or deployment/web" required autocomplete="off" autocapitalize="off" spellcheck="false">
+          <input class="data" name="namespace" aria-label="Namespace" placeholder="Namespace" autocomplete="off" autocapitalize="off" spellcheck="false">
+          <button>Preview…</button>
+        </form>
+        <p class="muted">Name objects as for kubectl. A namespace or a CRD comes back with its objects. Unless you choose a point, what is gone comes back as it was before its deletion.</p>
       @elseif(frame.mayChange())
-        @template.part.prefixForm(target = frame.action("restore-prefix").with("at", page.revision()), prefix = ByteString.EMPTY, button = "Preview…")
+        @template.part.prefixForm(target = frame.restoring("restore-prefix"), prefix = ByteString.EMPTY, button = "Preview…")
         <p class="muted">Leave the prefix empty for all keys. By default only missing keys are created; the next step has more options.</p>
       @else
         <p>Only an operator can bring keys back.</p>
       @endif
     </div>
   </section>
-  @if(page.target() == Target.KEYS)
-    @template.part.deletions(frame = frame)
-  @endif
+  @template.part.deletions(frame = frame, id = page.target() == Target.KEYS ? "deletions" : "mass-deletions")
 `)

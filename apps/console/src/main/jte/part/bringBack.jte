@@ -4,5 +4,8 @@
 @param ByteString prefix
 @param boolean kubernetes
 @if(frame.mayChange())
-  <a class="button primary" href="${(kubernetes ? frame.then("actions/restore-objects").with("key", prefix) : frame.then("actions/restore-prefix").with("prefix", prefix)).href()}">Bring this back…</a>
+  !{var action = frame.bringBack(prefix, kubernetes);}
+  @if(action.isPresent())
+    <a class="button primary" href="${action.get().href()}">Bring this back…</a>
+  @endif
 @endif

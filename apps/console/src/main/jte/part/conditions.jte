@@ -4,6 +4,6 @@
 @param List<Condition> conditions
 <ul class="conditions">
   @for(Condition condition : conditions)
-    <li><span class="check ${condition.met() ? "met" : "unmet"}" role="img" aria-label="${condition.met() ? "met" : "not met"}"></span><span>${condition.text()}@if(!condition.met())<span class="muted hint">${Formats.sentence(condition.hint())}</span>@endif</span></li>
+    <li><span class="check ${condition.met() ? "met" : "unmet"}" role="img" aria-label="${condition.met() ? "met" : "not met"}"></span><span>@if(!condition.met())<b>Not met:</b> @endif${condition.text()}@if(!condition.met())<span class="muted hint">${Formats.sentence(condition.hint())}</span>@endif</span></li>
   @endfor
 </ul>

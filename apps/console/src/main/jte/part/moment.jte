@@ -30,4 +30,7 @@
       @endif
     </div>
   </form>
+  @for(String note : frame.momentNotes())
+    <p class="notice">${Formats.sentence(note)}</p>
+  @endfor
 @endif

@@ -7,6 +7,7 @@ import io.lodestone.console.action.Jobs;
 import io.lodestone.console.audit.AuditLog;
 import io.lodestone.console.auth.LinkLogin;
 import io.lodestone.console.config.ConsoleConfig;
+import io.lodestone.console.deletions.RecentDeletions;
 import io.lodestone.console.keys.KeyReader;
 import io.lodestone.console.monitor.Fleet;
 import io.lodestone.console.page.ConsoleServices;
@@ -66,6 +67,8 @@ public final class Console implements AutoCloseable {
     parts.register(fleet::close);
     KeyReader keys = new KeyReader(spool.path());
     parts.register(keys::close);
+    RecentDeletions deletions = new RecentDeletions(spool.path());
+    parts.register(deletions::close);
     Jobs jobs = new Jobs(audit, clock);
     parts.register(jobs::close);
     LinkLogin links =
@@ -74,7 +77,9 @@ public final class Console implements AutoCloseable {
         new WebServer(
             config,
             new Routes(
-                config, new ConsoleServices(fleet, keys, new Actions(keys), jobs, audit), links));
+                config,
+                new ConsoleServices(fleet, keys, new Actions(keys), jobs, audit, deletions),
+                links));
     fleet.start();
     port = server.start();
     parts.register(server::close);

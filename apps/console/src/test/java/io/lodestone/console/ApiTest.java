@@ -157,7 +157,10 @@ final class ApiTest {
       node.forEach(item -> names(item, found));
     }
     node.propertyStream()
-        .filter(field -> !Set.of("summary", "failure", "backupVerdict").contains(field.getKey()))
+        .filter(
+            field ->
+                !Set.of("summary", "failure", "backupVerdict", "deletions")
+                    .contains(field.getKey()))
         .forEach(field -> names(field.getValue(), found));
     return found;
   }
@@ -285,8 +288,17 @@ final class ApiTest {
     assertThat(filtered.findValuesAsText("key")).containsExactly("/log/gone/1");
     assertThat(api.json(changes + "&kind=added").findValuesAsText("key"))
         .containsExactly("/log/new");
-    assertThat(rows(api.json(PROD + "/moments").path("moments"), "kind", "revision", "text"))
+    JsonNode moments =
+        await()
+            .atMost(Stage.PATIENCE)
+            .until(
+                () -> api.json(PROD + "/moments"),
+                page -> page.at("/deletions/complete").asBoolean());
+    assertThat(rows(moments.path("moments"), "kind", "revision", "text"))
         .contains("deletion " + changed + " 3 keys deleted in /log/gone/");
+    assertThat(
+            rows(moments.at("/deletions/items"), "text", "undo/path", "undo/parameters/deletion"))
+        .contains("3 keys below /log/gone/ " + PROD + "/actions/restore-prefix " + changed);
   }
 
   @Test

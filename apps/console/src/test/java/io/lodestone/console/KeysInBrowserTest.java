@@ -303,7 +303,7 @@ final class KeysInBrowserTest {
     long edited = etcd.put("/undo/edited", "new");
     stage.awaitBackup("backups", etcd.deletePrefix("/undo/gone/"));
     try (Visitor visitor = visit("/changes")) {
-      visitor.sees("Largest recent deletions", "12 keys", "/undo/gone/").picture("deletions");
+      visitor.sees("Recent deletions", "12 keys below /undo/gone/").picture("deletions");
       visitor.page().locator(".tick.deletion[title$='12 keys deleted in /undo/gone/']").click();
       visitor
           .sees("from revision " + edited, "12 deleted")

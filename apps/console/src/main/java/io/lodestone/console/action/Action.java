@@ -27,6 +27,11 @@ public interface Action {
    */
   String run(Consumer<String> progress) throws IOException, InterruptedException;
 
+  /** What {@link #run} has left undone, also if it has failed. */
+  default Remainder remainder() {
+    return Remainder.NONE;
+  }
+
   /**
    * The parameters that the action has chosen itself, so that its start does what its plan says.
    */

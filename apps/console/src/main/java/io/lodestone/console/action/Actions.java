@@ -37,11 +37,9 @@ public final class Actions {
       case "unmark" -> MarkAction.unmarking(cluster, moment(cluster, parameters));
       case "delete-key" -> KeyWriteAction.delete(cluster, parameters);
       case "restore-key" -> KeyWriteAction.restore(cluster, parameters, keys);
-      case "restore-prefix" ->
-          new RestorePrefixAction(
-              cluster, moment(cluster, parameters), parameters, keys.spoolDirectory());
+      case "restore-prefix" -> new RestorePrefixAction(cluster, parameters, keys.spoolDirectory());
       case "restore-objects" ->
-          new RestoreObjectsAction(cluster, moment(cluster, parameters), parameters, keys);
+          new RestoreObjectsAction(cluster, parameters, keys.spoolDirectory());
       case "pause" -> StandbyAction.pause(ConfiguredReplica.named(cluster, parameters));
       case "resume" -> StandbyAction.resume(ConfiguredReplica.named(cluster, parameters));
       case "roll-forward" ->

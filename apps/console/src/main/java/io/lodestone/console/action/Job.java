@@ -3,12 +3,15 @@ package io.lodestone.console.action;
 import io.lodestone.console.request.Failure;
 import io.lodestone.console.text.Link;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The state of an action that was started. Immutable.
  *
  * @param text its progress while it runs, and its result when it is done
+ * @param missing what a restore has not brought back
+ * @param next what a person must still do
  */
 public record Job(
     String id,
@@ -20,7 +23,9 @@ public record Job(
     Instant startedAt,
     State state,
     String text,
-    Optional<Failure> failure) {
+    Optional<Failure> failure,
+    List<String> missing,
+    List<String> next) {
   /** How far a job is. */
   public enum State {
     RUNNING,
@@ -34,7 +39,9 @@ public record Job(
     return switch (action) {
       case "put-key", "delete-key", "restore-key" -> Link.to(base + "/key").with("key", subject);
       case "restore-prefix" ->
-          Link.to(base + "/keys").with("prefix", subject.substring(0, subject.length() - 1));
+          subject.endsWith("*")
+              ? Link.to(base + "/keys").with("prefix", subject.substring(0, subject.length() - 1))
+              : Link.to(base + "/key").with("key", subject);
       case "restore-objects" -> Link.to(base + "/keys");
       case "verify", "drill", "mark", "unmark" -> Link.to(base + "/backups");
       case "inspect" -> Link.to(base + "/inspections");
@@ -43,7 +50,19 @@ public record Job(
     };
   }
 
-  Job with(State next, String nextText, Optional<Failure> cause) {
-    return new Job(id, cluster, action, title, subject, user, startedAt, next, nextText, cause);
+  Job with(State reached, String nextText, Optional<Failure> cause, Remainder left) {
+    return new Job(
+        id,
+        cluster,
+        action,
+        title,
+        subject,
+        user,
+        startedAt,
+        reached,
+        nextText,
+        cause,
+        left.missing(),
+        left.next());
   }
 }

@@ -70,7 +70,9 @@ public final class Jobs implements AutoCloseable {
             clock.instant(),
             State.RUNNING,
             "",
-            Optional.empty());
+            Optional.empty(),
+            List.of(),
+            List.of());
     long revision = action.replacedRevision().orElse(cluster.health().revision());
     AuditEntry entry =
         new AuditEntry(
@@ -132,13 +134,17 @@ public final class Jobs implements AutoCloseable {
     try {
       audit.append(entry);
       String result =
-          action.run(progress -> update(job.with(State.RUNNING, progress, Optional.empty())));
-      record(entry.ended(clock.instant(), AuditEntry.DONE, result));
-      return job.with(State.DONE, result, Optional.empty());
+          action.run(
+              progress ->
+                  update(job.with(State.RUNNING, progress, Optional.empty(), Remainder.NONE)));
+      Remainder left = action.remainder();
+      String missing = left.missing().isEmpty() ? "" : " Not everything is back.";
+      record(entry.ended(clock.instant(), AuditEntry.DONE, result + missing));
+      return job.with(State.DONE, result, Optional.empty(), left);
     } catch (IOException | InterruptedException | RuntimeException e) {
       Failure failure = Failure.of(e);
       record(entry.ended(clock.instant(), AuditEntry.FAILED, failure.message()));
-      return job.with(State.FAILED, "", Optional.of(failure));
+      return job.with(State.FAILED, "", Optional.of(failure), action.remainder());
     }
   }
 

@@ -1,12 +1,11 @@
 package io.lodestone.console.action;
 
+import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.console.action.ActionPlan.Item;
 import io.lodestone.console.config.ClusterConfig.KubernetesConfig;
-import io.lodestone.console.keys.KeyReader;
-import io.lodestone.console.keys.Moment;
+import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
@@ -14,11 +13,8 @@ import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.kubernetes.apply.ApplyPlan;
 import io.lodestone.kubernetes.apply.DryRun;
-import io.lodestone.kubernetes.apply.ObjectOutcome;
-import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
 import io.lodestone.kubernetes.apply.ObjectRestore;
-import io.lodestone.kubernetes.backup.ClusterObjects;
-import io.lodestone.kubernetes.backup.KubernetesBackup;
+import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.client.Kubeconfig;
 import io.lodestone.kubernetes.resource.BuiltInTypes;
@@ -26,66 +22,78 @@ import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.kubernetes.resource.ObjectSelection;
+import io.lodestone.kubernetes.resource.ObjectSelection.ObjectPattern;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.deletions.Deletion;
+import io.lodestone.repository.deletions.DeletionChoice;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Creates Kubernetes objects of a backup through the API server, as {@code restore objects} does.
- * The parameter {@code key} names one object, or a folder of one type. A namespace stands for
- * everything in it.
+ * The parameter {@code objects} names them as kubectl does. Or {@code key} names one object, or a
+ * folder of one type.
  */
 final class RestoreObjectsAction implements Action {
   private final Cluster cluster;
-  private final Moment moment;
-  private final KeyReader keys;
+  private final Path spool;
   private final KubernetesConfig kubernetes;
   private final ObjectQuery query;
   private final boolean overwrite;
+  private final RestorePoint point;
+  private Remainder remainder = Remainder.NONE;
 
-  RestoreObjectsAction(Cluster cluster, Moment moment, Parameters parameters, KeyReader keys) {
+  RestoreObjectsAction(Cluster cluster, Parameters parameters, Path spool) throws IOException {
     this.cluster = cluster;
-    this.moment = moment;
-    this.keys = keys;
+    this.spool = spool;
     this.kubernetes = cluster.config().kubernetes();
-    this.query = query(kubernetes.layout(), parameters.key("key"));
+    this.query = query(cluster, parameters);
     this.overwrite = parameters.flag("overwrite");
+    this.point = RestorePoint.of(cluster, parameters, this::deletion);
   }
 
-  private static ObjectQuery query(KeyLayout layout, ByteString key) {
-    boolean folder = key.endsWith(ByteString.copyFromUtf8("/"));
-    // A folder is parsed as the key of an object in it, or in one of its namespaces.
-    ObjectRef ref =
-        (folder ? Stream.of("*", "*/*") : Stream.of(""))
-            .flatMap(rest -> layout.parse(key.concat(ByteString.copyFromUtf8(rest))).stream())
-            .filter(found -> !found.type().plural().equals("*"))
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    RequestException.invalid(
-                        Formats.key(key)
-                            + " is neither a Kubernetes object nor the folder of one type",
-                        "choose an object or a type; a namespace brings back everything in it"));
-    Optional<String> namespace =
-        Optional.of(ref.namespace()).filter(name -> !name.isEmpty() && !name.equals("*"));
-    return new ObjectQuery(
-        List.of(folder ? ref.type().qualifiedName() : ref.typeAndName()),
-        namespace,
-        folder && namespace.isEmpty(),
-        !folder && ref.type().equals(BuiltInTypes.NAMESPACES),
-        LabelSelector.EVERYTHING);
+  private static ObjectQuery query(Cluster cluster, Parameters parameters) {
+    Optional<String> named = parameters.text("objects");
+    if (named.isPresent()) {
+      return new ObjectQuery(
+          Splitter.on(' ').omitEmptyStrings().splitToList(named.get()),
+          parameters.text("namespace"),
+          false,
+          parameters.flag("all"),
+          LabelSelector.EVERYTHING);
+    }
+    ByteString key = parameters.key("key");
+    return KubernetesKeys.query(cluster, key)
+        .orElseThrow(
+            () ->
+                RequestException.invalid(
+                    Formats.key(key) + " is neither a Kubernetes object nor the folder of one type",
+                    "choose an object or a type; a namespace brings back everything in it"));
+  }
+
+  private Optional<Deletion> deletion(LineageResolver resolver, RecoveryTarget target)
+      throws IOException {
+    try (SelectedObjects found =
+        KubernetesKeys.source(cluster, resolver, spool).toRestore(query, target)) {
+      return found.deletions().stream().findFirst();
+    }
   }
 
   @Override
   public String title() {
-    return "Bring back objects as of " + moment.label();
+    return "Bring back objects " + point.label();
+  }
+
+  @Override
+  public Map<String, String> chosenParameters() {
+    return point.pinned();
   }
 
   @Override
@@ -110,15 +118,17 @@ final class RestoreObjectsAction implements Action {
     return List.of(
         new Condition(
             kubernetes.kubeconfig().isPresent(),
-            "The console has a kubeconfig for this cluster",
-            "add one to its settings, or run the command below"));
+            kubernetes.kubeconfig().isPresent()
+                ? "The console has a kubeconfig for this cluster"
+                : "The console needs a kubeconfig for this cluster",
+            "start it with --kubeconfig or add one to its settings, or run the command below"));
   }
 
   @Override
   public ActionPlan plan() throws IOException {
     ShellCommand command =
-        CommandLines.onRepository("restore objects", cluster, moment.lineage())
-            .option("--at", moment.revision())
+        CommandLines.onRepository("restore objects", cluster, point.moment().lineage())
+            .option("--at", point.forCommand(cluster, this::deletion))
             .words(arguments().toArray(String[]::new));
     if (overwrite) {
       command.words("--overwrite");
@@ -128,76 +138,104 @@ final class RestoreObjectsAction implements Action {
     }
     String how =
         "Writes through the API server, never directly to etcd, and deletes nothing. Data in volumes is not restored.";
-    if (kubernetes.kubeconfig().isEmpty()) {
-      return ActionPlan.of(how).withCommand(command);
+    List<String> warnings = new ArrayList<>();
+    try (SelectedObjects selected = select(warnings::add)) {
+      List<String> notes = point.notes(cluster, warnings);
+      if (kubernetes.kubeconfig().isEmpty()) {
+        return ActionPlan.of(how).withNotes(notes).withCommand(command);
+      }
+      ObjectOutcomes outcomes = restore(selected, DryRun.SERVER, text -> {});
+      return ActionPlan.of("Result of a server-side dry run: " + outcomes.summary() + ".", how)
+          .withNotes(notes)
+          .withItems(outcomes.first())
+          .withCommand(command.option("--kubeconfig", kubernetes.kubeconfig().get()));
     }
-    Outcomes outcomes = restore(DryRun.SERVER, text -> {});
-    return ActionPlan.of("Result of a server-side dry run: " + outcomes.summary() + ".", how)
-        .withItems(outcomes.first)
-        .withCommand(command.option("--kubeconfig", kubernetes.kubeconfig().get()));
   }
 
   @Override
   public String run(Consumer<String> progress) throws IOException {
-    Outcomes outcomes = restore(DryRun.NONE, progress);
-    if (outcomes.firstFailure.isPresent()) {
-      throw new LodestoneException(
-          outcomes.summary() + "; " + outcomes.firstFailure.get(),
-          "fix the errors listed in the plan, then run this again");
+    ObjectOutcomes outcomes;
+    try (SelectedObjects selected = select(shownInPreview -> {})) {
+      outcomes = restore(selected, DryRun.NONE, progress);
     }
-    return "From revision " + Formats.number(moment.revision()) + ": " + outcomes.summary() + ".";
+    remainder = outcomes.remainder();
+    if (!outcomes.firstFailure().isEmpty()) {
+      throw new LodestoneException(
+          outcomes.summary() + "; " + outcomes.firstFailure(),
+          "fix the errors, then run this again");
+    }
+    return "From revision "
+        + Formats.number(point.moment().revision())
+        + ": "
+        + outcomes.summary()
+        + ".";
   }
 
-  private Outcomes restore(DryRun dryRun, Consumer<String> progress) throws IOException {
+  @Override
+  public Remainder remainder() {
+    return remainder;
+  }
+
+  private SelectedObjects select(Consumer<String> warnings) throws IOException {
+    SelectedObjects.Source source =
+        KubernetesKeys.source(cluster, cluster.resolver(point.lineage(), warnings), spool);
+    long revision = point.moment().revision();
+    if (!point.undoesDeletion()) {
+      return source.toRestore(query, RecoveryTarget.of(revision));
+    }
+    return source
+        .before(query, DeletionChoice.after(revision))
+        .orElseThrow(
+            () ->
+                RequestException.notFound(
+                    "the backup has no deletion of " + subject() + " after revision " + revision,
+                    "choose a revision or a time instead"));
+  }
+
+  private ObjectOutcomes restore(SelectedObjects selected, DryRun dryRun, Consumer<String> progress)
+      throws IOException {
     Kubeconfig kubeconfig =
         Kubeconfig.read(List.of(kubernetes.kubeconfig().orElseThrow()), Optional.empty());
-    BackupContents contents = keys.contents(cluster, moment.lineage());
-    Outcomes outcomes = new Outcomes();
-    try (ClusterObjects objects =
-        new KubernetesBackup(contents, kubernetes.layout(), kubernetes.codec())
-            .at(contents.at(moment.revision()))) {
-      List<ObjectRef> missing =
-          new ObjectRestore(ApiServerClient.connect(kubeconfig), dryRun, overwrite)
-              .run(
-                  new ApplyPlan(objects, query.resolve(objects.customTypes())),
-                  outcome -> {
-                    outcomes.add(outcome);
-                    progress.accept(outcomes.summary());
-                  });
-      if (!missing.isEmpty() || outcomes.counts.isEmpty()) {
-        throw RequestException.notFound(
-            "the backup has no " + subject() + " at " + moment.label(),
-            "choose an earlier point in time");
-      }
+    ObjectOutcomes outcomes = new ObjectOutcomes();
+    List<ObjectRef> missing =
+        new ObjectRestore(ApiServerClient.connect(kubeconfig), dryRun, overwrite)
+            .run(
+                new ApplyPlan(selected.cluster(), selected.selection()),
+                outcome -> {
+                  outcomes.add(outcome);
+                  progress.accept(outcomes.summary());
+                });
+    if (!missing.isEmpty() || outcomes.isEmpty()) {
+      throw RequestException.notFound(
+          "the backup has no " + subject() + " at " + point.moment().label(),
+          "choose an earlier point in time");
     }
+    halfDeleted(selected).forEach(outcomes::addHalfDeleted);
     return outcomes;
   }
 
-  /** Counts what happens to the objects, and keeps the first ones. */
-  private static final class Outcomes {
-    private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
-    private final List<Item> first = new ArrayList<>();
-    private Optional<String> firstFailure = Optional.empty();
-
-    void add(ObjectOutcome outcome) {
-      counts.merge(outcome.action(), 1L, Long::sum);
-      Item item =
-          new Item(
-              Formats.words(outcome.action()),
-              KeyText.visible(outcome.object().toString()),
-              KeyText.visible(outcome.note()));
-      if (first.size() < ActionPlan.MOST_ITEMS) {
-        first.add(item);
-      }
-      if (outcome.action() == RestoreAction.FAILED && firstFailure.isEmpty()) {
-        firstFailure = Optional.of(item.name() + ": " + item.note());
-      }
+  /** The named namespaces and CRDs that Kubernetes was emptying at the point. */
+  private static List<ObjectRef> halfDeleted(SelectedObjects selected) throws IOException {
+    List<ObjectPattern> owners =
+        selected.selection().named().stream()
+            .filter(
+                ref ->
+                    List.of(BuiltInTypes.NAMESPACES, BuiltInTypes.DEFINITIONS).contains(ref.type()))
+            .map(ObjectPattern::of)
+            .toList();
+    List<ObjectRef> found = new ArrayList<>();
+    if (!owners.isEmpty()) {
+      List<ObjectRef> unused =
+          selected
+              .cluster()
+              .list(
+                  new ObjectSelection(owners, LabelSelector.EVERYTHING),
+                  owner -> {
+                    if (owner.json().path("metadata").hasNonNull("deletionTimestamp")) {
+                      found.add(owner.ref());
+                    }
+                  });
     }
-
-    String summary() {
-      return counts.entrySet().stream()
-          .map(count -> count.getValue() + " " + Formats.words(count.getKey()))
-          .collect(Collectors.joining(", "));
-    }
+    return found;
   }
 }

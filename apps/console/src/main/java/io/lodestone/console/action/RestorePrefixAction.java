@@ -1,7 +1,10 @@
 package io.lodestone.console.action;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
+import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.console.action.ActionPlan.Item;
 import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.keys.Moment;
@@ -9,7 +12,14 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.deletions.DeletedSelection;
+import io.lodestone.repository.deletions.Deletion;
+import io.lodestone.repository.deletions.DeletionChoice;
+import io.lodestone.repository.deletions.StateBeforeDeletion;
+import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.PartialRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreListener;
@@ -22,41 +32,98 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Writes the keys below a prefix back into the running cluster, as {@code restore keys} does. */
+/**
+ * Writes the keys below a prefix, or one key, back into the running cluster, as {@code restore
+ * keys} does.
+ */
 final class RestorePrefixAction implements Action {
+  private static final int MOST_NAMED = 5;
+
   private final Cluster cluster;
-  private final Moment moment;
-  private final ByteString prefix;
+  private final boolean singleKey;
+  private final ByteString path;
+  private final KeySelection selection;
   private final KeyRestoreRules rules;
   private final Path spoolDirectory;
+  private final RestorePoint point;
+  private Remainder remainder = Remainder.NONE;
 
-  RestorePrefixAction(Cluster cluster, Moment moment, Parameters parameters, Path spoolDirectory) {
+  RestorePrefixAction(Cluster cluster, Parameters parameters, Path spoolDirectory)
+      throws IOException {
     this.cluster = cluster;
-    this.moment = moment;
-    this.prefix = parameters.bytes("prefix");
+    this.singleKey = parameters.text("key").isPresent();
+    this.path = parameters.bytes(singleKey ? "key" : "prefix");
+    this.selection =
+        singleKey
+            ? new KeySelection(List.of(path), List.of(), List.of())
+            : KeySelection.prefix(path);
     this.rules =
         new KeyRestoreRules(parameters.flag("overwrite"), parameters.flag("deleteExtra"), false);
     this.spoolDirectory = spoolDirectory;
+    this.point = RestorePoint.of(cluster, parameters, this::deletion);
+  }
+
+  private Optional<Deletion> deletion(LineageResolver resolver, RecoveryTarget target)
+      throws IOException {
+    if (target.deletion().isEmpty() && !isGone(resolver.current())) {
+      return Optional.empty();
+    }
+    DeletedSelection deleted =
+        DeletedSelection.of(
+            selection.keys(), selection.prefixes(), target.deletion().orElse(DeletionChoice.LAST));
+    Optional<StateBeforeDeletion> found = resolver.beforeDeletion(deleted, spoolDirectory);
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    try (StateBeforeDeletion state = found.get()) {
+      return Optional.of(state.deletions().get(0));
+    }
+  }
+
+  /** Whether {@code restore keys} without a point would go back to before a deletion. */
+  private boolean isGone(Lineage lineage) throws IOException {
+    return !cluster.hasOnlySnapshot()
+        && repository(lineage)
+                .locateKeys(selection, rules, RecoveryTarget.NEWEST, warning -> {})
+                .leftOutRevisions()
+            > 0;
+  }
+
+  private BackupRepository repository(Lineage lineage) {
+    RepositorySettings settings = cluster.backupConfig().repository();
+    BackupRepository repository =
+        RestoreSource.repository(settings.address())
+            .withKeyset(settings.cipher())
+            .withLineage(lineage.toString());
+    return settings.credentials().map(repository::withCredentials).orElse(repository);
   }
 
   @Override
   public String title() {
-    return "Bring back keys as of " + moment.label();
+    return "Bring back keys " + point.label();
   }
 
   @Override
   public String subject() {
-    return KeyText.of(prefix) + "*";
+    return KeyText.of(path) + (singleKey ? "" : "*");
+  }
+
+  @Override
+  public Map<String, String> chosenParameters() {
+    return point.pinned();
   }
 
   @Override
   public List<Condition> conditions() {
     return Stream.concat(
             Stream.of(Condition.hasLeader(cluster)),
-            Condition.notOfKubernetes(KubernetesKeys.overlaps(cluster, prefix)))
+            Condition.notOfKubernetes(KubernetesKeys.overlaps(cluster, path)))
         .toList();
   }
 
@@ -69,7 +136,8 @@ final class RestorePrefixAction implements Action {
             items.add(new Item(result(difference.kind()), Formats.key(difference.key()), ""));
           }
         };
-    KeyRestoreReport report = restore(listing, text -> {}).plan().keys();
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    KeyRestoreReport report = restore(listing, text -> {}, warnings::add).plan().keys();
     return ActionPlan.of(
             "Creates "
                 + Formats.count(report.created(), "missing key")
@@ -88,6 +156,7 @@ final class RestorePrefixAction implements Action {
                 + Formats.number(report.leased())
                 + " that had a lease.",
             "The keys are compared again when you confirm. A key that changes after that comparison is not overwritten.")
+        .withNotes(point.notes(cluster, warnings))
         .withItems(items)
         .withCommand(command());
   }
@@ -101,41 +170,92 @@ final class RestorePrefixAction implements Action {
     };
   }
 
-  private ShellCommand command() {
+  private ShellCommand command() throws IOException {
     ShellCommand line =
-        CommandLines.onRepository("restore keys", cluster, moment.lineage())
-            .option("--at", moment.revision())
-            .option("--prefix", KeyText.of(prefix));
+        CommandLines.onRepository("restore keys", cluster, point.moment().lineage())
+            .option("--at", point.forCommand(cluster, this::deletion));
+    if (!singleKey) {
+      line.option("--prefix", KeyText.of(path));
+    }
     if (rules.overwrite()) {
       line.words("--overwrite");
     }
     if (rules.deleteExtra()) {
       line.words("--delete-extra");
     }
-    return CommandLines.withCluster(line, cluster);
+    ShellCommand whole = CommandLines.withCluster(line, cluster);
+    return singleKey ? whole.words("--", KeyText.of(path)) : whole;
   }
 
   @Override
   public String run(Consumer<String> progress) throws IOException, InterruptedException {
-    KeyRestoreReport report = restore(difference -> {}, progress).run().keys();
+    ListMultimap<KeyDifference.Kind, String> first = ArrayListMultimap.create();
+    Consumer<KeyDifference> naming =
+        difference -> {
+          if (first.get(difference.kind()).size() < MOST_NAMED) {
+            first.put(difference.kind(), Formats.key(difference.key()));
+          }
+        };
+    KeyRestoreReport report = restore(naming, progress, shownInPreview -> {}).run().keys();
+    remainder = remainderOf(report, first);
     return "From revision "
-        + Formats.number(moment.revision())
+        + Formats.number(point.moment().revision())
         + ": "
         + Formats.number(report.created())
         + " created, "
         + Formats.number(report.overwritten())
         + " overwritten, "
         + Formats.number(report.deleted())
-        + " deleted."
-        + (report.raced() > 0
-            ? " " + Formats.count(report.raced(), "key") + " skipped because of concurrent changes."
-            : "");
+        + " deleted.";
   }
 
-  private PartialRestore restore(Consumer<KeyDifference> differences, Consumer<String> progress)
+  private static Remainder remainderOf(
+      KeyRestoreReport report, ListMultimap<KeyDifference.Kind, String> first) {
+    List<String> missing = new ArrayList<>();
+    List<String> next = new ArrayList<>();
+    if (report.kept() > 0) {
+      missing.add(
+          describe(
+              report.kept(), "kept with a newer value", first.get(KeyDifference.Kind.CHANGED)));
+      next.add("to change the kept keys back too, go back and check 'Also overwrite'");
+    }
+    if (report.leased() > 0) {
+      missing.add(
+          describe(
+              report.leased(), "skipped because of a lease", first.get(KeyDifference.Kind.LEASED)));
+      next.add("keys with a lease return when their clients write them again");
+    }
+    if (report.raced() > 0) {
+      missing.add(Formats.count(report.raced(), "key") + " skipped because of concurrent changes");
+      next.add("repeat this to compare the keys that changed meanwhile");
+    }
+    return new Remainder(missing, next);
+  }
+
+  private static String describe(long keys, String why, List<String> first) {
+    return Formats.count(keys, "key")
+        + " "
+        + why
+        + ": "
+        + String.join(", ", first)
+        + (keys > first.size() ? ", …" : "");
+  }
+
+  @Override
+  public Remainder remainder() {
+    return remainder;
+  }
+
+  private PartialRestore restore(
+      Consumer<KeyDifference> differences, Consumer<String> progress, Consumer<String> warnings)
       throws IOException {
     RestoreListener listener =
         new RestoreListener() {
+          @Override
+          public void warning(String text) {
+            warnings.accept(text);
+          }
+
           @Override
           public void rowsRead(long rows) {
             progress.accept(Formats.count(rows, "row") + " read");
@@ -151,12 +271,21 @@ final class RestorePrefixAction implements Action {
             differences.accept(difference);
           }
         };
-    RepositorySource backup = cluster.repository().source(moment.lineage()).at(moment.revision());
-    return Restore.from(RestoreSource.of(moment.label(), backup))
-        .reportingTo(listener)
-        .keys(KeySelection.prefix(prefix))
-        .into(cluster.connection())
-        .withRules(rules)
-        .spoolingTo(spoolDirectory);
+    Moment moment = point.moment();
+    Restore source =
+        point.undoesDeletion()
+            ? Restore.from(repository(moment.lineage())).at(moment.revision())
+            : Restore.from(
+                RestoreSource.of(
+                    moment.label(),
+                    cluster.repository().source(moment.lineage()).at(moment.revision())));
+    PartialRestore restore =
+        source
+            .reportingTo(listener)
+            .keys(selection)
+            .into(cluster.connection())
+            .withRules(rules)
+            .spoolingTo(spoolDirectory);
+    return point.undoesDeletion() ? restore.undoingDeletionAfter(moment.revision()) : restore;
   }
 }

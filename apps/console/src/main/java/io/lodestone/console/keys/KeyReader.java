@@ -18,7 +18,6 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
-import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,11 +40,7 @@ public final class KeyReader implements AutoCloseable {
   private final Path spoolDirectory;
   private final LiveTrees liveTrees = new LiveTrees(PAGE);
   private final BackupTrees backupTrees;
-  private final MassDeletionSearch massDeletions = new MassDeletionSearch();
   private final EntryMeter meter = new EntryMeter();
-  private final Cache<Backup, DeletionIndex> deletions =
-      CacheBuilder.newBuilder().maximumSize(100).build();
-
   private final Cache<Change, Instant> times = CacheBuilder.newBuilder().maximumSize(1000).build();
 
   private record Change(Backup backup, KeyRange keys, long revision) {}
@@ -115,23 +110,6 @@ public final class KeyReader implements AutoCloseable {
       }
     }
     return scan.over(backupTrees.keys(cluster, moment.get(), prefix, PATIENCE));
-  }
-
-  /** The recent mass deletions in a lineage; empty while the search for them goes on. */
-  public Optional<List<DeletionIncident>> massDeletions(Cluster cluster, Lineage lineage)
-      throws IOException {
-    return massDeletions.find(cluster, lineage, Moment.newest(cluster, lineage).revision());
-  }
-
-  /** The largest recent deletions in a lineage. Reads the backup for about a second at most. */
-  public DeletionIndex.Found deletions(Cluster cluster, Lineage lineage) throws IOException {
-    return deletions
-        .asMap()
-        .computeIfAbsent(new Backup(cluster.name(), lineage), any -> new DeletionIndex())
-        .update(
-            cluster,
-            cluster.repository().contents(lineage, spoolDirectory),
-            Moment.newest(cluster, lineage).revision());
   }
 
   /** When the backup agent saw a revision that changed one of these keys; empty if none did. */
@@ -233,7 +211,6 @@ public final class KeyReader implements AutoCloseable {
 
   @Override
   public void close() {
-    massDeletions.close();
     liveTrees.close();
     backupTrees.close();
   }

@@ -16,6 +16,7 @@ import io.lodestone.settings.Times;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A point in a backup. Immutable.
@@ -26,12 +27,14 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
   /**
    * The moment that a parameter names by a revision or a time; empty if the parameter is missing.
    */
-  public static Optional<Moment> of(Cluster cluster, Parameters parameters, String name)
+  public static Optional<Moment> of(
+      Cluster cluster, Parameters parameters, String name, Consumer<String> warnings)
       throws IOException {
     Optional<RecoveryTarget> target = target(cluster, parameters, name);
     return target.isEmpty()
         ? Optional.empty()
-        : Optional.of(at(cluster.resolver(parameters).toRead(target.get()), target.get()));
+        : Optional.of(
+            at(cluster.resolver(parameters, warnings).toRead(target.get()), target.get()));
   }
 
   /**
@@ -40,29 +43,28 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
    */
   public static Moment toRestore(Cluster cluster, Parameters parameters) throws IOException {
     RecoveryTarget target = target(cluster, parameters, "at").orElse(RecoveryTarget.NEWEST);
+    return toRestore(cluster, parameters, target, warning -> {});
+  }
+
+  /** The same for any target, and for a caller that shows the resolver's warnings. */
+  public static Moment toRestore(
+      Cluster cluster, Parameters parameters, RecoveryTarget target, Consumer<String> warnings)
+      throws IOException {
     try {
-      return at(cluster.resolver(parameters).toRestore(target), target);
+      return at(cluster.resolver(parameters, warnings).toRestore(target), target);
     } catch (LineageChoiceException e) {
       throw new LodestoneException(
           e.getMessage(), "choose a lineage under Backups, or a time before the loss", e);
     }
   }
 
-  private static Optional<RecoveryTarget> target(
+  /** The point that a parameter asks for; empty if the parameter is missing. */
+  public static Optional<RecoveryTarget> target(
       Cluster cluster, Parameters parameters, String name) {
-    if (parameters.text(name).isEmpty()) {
-      return Optional.empty();
-    }
-    for (RecoveryTarget.Incident incident : RecoveryTarget.Incident.values()) {
-      if (parameters
-          .required(name)
-          .equalsIgnoreCase("before the last " + Formats.words(incident))) {
-        return Optional.of(RecoveryTarget.beforeLast(incident));
-      }
-    }
-    return Numbers.parse(parameters.required(name)).isPresent()
+    Times times = new Times(cluster.clock());
+    return parameters.text(name).flatMap(Numbers::parse).isPresent()
         ? Optional.of(RecoveryTarget.of(parameters.requiredNumber(name)))
-        : parameters.value(name, new Times(cluster.clock())::parse).map(RecoveryTarget::of);
+        : parameters.value(name, text -> RecoveryTarget.parse(text, times::parse));
   }
 
   private static Moment at(RepositorySource point, RecoveryTarget target) throws IOException {
@@ -90,6 +92,14 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
                     RequestException.notFound(
                         "the backup has no base yet", "wait for the agent to take one"));
     return new Moment(lineage, tail.revision(), Optional.empty());
+  }
+
+  /** Says how far this moment's backup reaches, if it is behind its cluster. */
+  public Optional<String> lag(Cluster cluster) throws IOException {
+    return cluster
+        .repository()
+        .tail(lineage)
+        .flatMap(tail -> tail.describeLag(cluster.clock().instant()));
   }
 
   /** The text that names this moment for good, unlike {@code 10 minutes ago}. */

@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -192,10 +193,16 @@ public final class Cluster {
 
   /** Finds points in the lineage that the parameter names, or else in the cluster's history. */
   public LineageResolver resolver(Parameters parameters) throws IOException {
-    Lineage lineage = lineage(parameters);
     // The pages show the verdict, which says all that a warning would.
+    return resolver(parameters, warning -> {});
+  }
+
+  /** The same for a caller that shows which point was chosen, and which others there are. */
+  public LineageResolver resolver(Parameters parameters, Consumer<String> warnings)
+      throws IOException {
+    Lineage lineage = lineage(parameters);
     LineageResolver resolver =
-        repository().warningTo(warning -> {}).resolver(clock).ofCluster(lineage.clusterId());
+        repository().warningTo(warnings).resolver(clock).ofCluster(lineage.clusterId());
     return resolver.naming(parameters.text("lineage"));
   }
 

@@ -6,6 +6,7 @@ import io.lodestone.console.action.ActionPlan;
 import io.lodestone.console.action.Condition;
 import io.lodestone.console.action.Job;
 import io.lodestone.console.keys.KeyReader;
+import io.lodestone.console.keys.Moment;
 import io.lodestone.console.request.Parameters;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,19 +39,24 @@ public record ActionPage(
     }
     Action action =
         request.services().actions().create(name, request.cluster(), new Parameters(pinned));
+    if (choosesPoint(name)) {
+      pinned.remove("at");
+    } else {
+      request.moment().ifPresent(moment -> pin(moment, pinned));
+    }
     pinned.putAll(action.chosenParameters());
-    request
-        .moment()
-        .ifPresent(
-            moment ->
-                pinned.putAll(
-                    Map.of(
-                        "at",
-                        Long.toString(moment.revision()),
-                        "lineage",
-                        moment.lineage().toString())));
     return new ActionPage(
         name, action.title(), action.subject(), action.conditions(), action.plan(), pinned);
+  }
+
+  /** These look for the deletion of their own keys or objects. */
+  private static boolean choosesPoint(String name) {
+    return name.equals("restore-prefix") || name.equals("restore-objects");
+  }
+
+  private static void pin(Moment moment, Map<String, String> parameters) {
+    parameters.put("at", Long.toString(moment.revision()));
+    parameters.put("lineage", moment.lineage().toString());
   }
 
   private static long presentRevision(ConsoleRequest request) {
@@ -69,6 +75,9 @@ public record ActionPage(
 
   private static Action action(ConsoleRequest request, String name) throws IOException {
     request.requireOperator();
+    if (choosesPoint(name) && request.parameters().text("deletion").isEmpty()) {
+      String unused = request.parameters().required("at"); // only a preview may leave it open
+    }
     return request.services().actions().create(name, request.cluster(), request.parameters());
   }
 

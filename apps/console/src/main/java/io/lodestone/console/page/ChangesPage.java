@@ -5,7 +5,6 @@ import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.console.keys.Deletion;
 import io.lodestone.console.keys.KeySearch;
 import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.keys.Moment;
@@ -31,6 +30,7 @@ import java.util.function.Predicate;
  *     parameter {@code text}
  * @param matching how many of them are of the kind in the parameter {@code kind}
  * @param changes the first {@value #MOST} of those
+ * @param lag how far the backup reaches, if it is behind its cluster
  */
 public record ChangesPage(
     ByteString prefix,
@@ -42,6 +42,7 @@ public record ChangesPage(
     long matching,
     List<Change> changes,
     boolean kubernetes,
+    Optional<String> lag,
     @JsonIgnore List<Group> groups,
     @JsonIgnore Predicate<ByteString> ofKubernetes) {
   /** No more changes than this are given a time, and sorted by it. */
@@ -86,7 +87,18 @@ public record ChangesPage(
 
     /** The key if it is only one, and else the folder that has them all. */
     public ByteString path() {
-      return changes.stream().map(Change::key).reduce(Deletion::commonFolder).orElseThrow();
+      return changes.stream().map(Change::key).reduce(Group::commonFolder).orElseThrow();
+    }
+
+    /** The longest beginning of both that ends with a slash; empty if there is none. */
+    private static ByteString commonFolder(ByteString one, ByteString other) {
+      int folder = 0;
+      for (int i = 0;
+          i < Math.min(one.size(), other.size()) && one.byteAt(i) == other.byteAt(i);
+          i++) {
+        folder = one.byteAt(i) == '/' ? i + 1 : folder;
+      }
+      return one.substring(0, folder);
     }
 
     public boolean has(KeyChange.Kind kind) {
@@ -125,6 +137,7 @@ public record ChangesPage(
           0,
           List.of(),
           false,
+          Optional.empty(),
           List.of(),
           key -> false);
     }
@@ -180,6 +193,7 @@ public record ChangesPage(
         kind.map(counts::count).orElse(counts.size()),
         changes.stream().limit(MOST).toList(),
         ofKubernetes.test(prefix),
+        parameters.text("to").isPresent() ? Optional.empty() : to.lag(request.cluster()),
         groups(changes),
         ofKubernetes);
   }

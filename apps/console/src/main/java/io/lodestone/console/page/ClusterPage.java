@@ -1,5 +1,6 @@
 package io.lodestone.console.page;
 
+import io.lodestone.console.deletions.DeletionList;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterSummary;
@@ -29,7 +30,10 @@ public record ClusterPage(
     List<MemberHealth> members,
     Optional<Failure> backupFailure,
     List<Chart> charts,
-    long suggestedCompaction) {
+    long suggestedCompaction,
+    DeletionList deletions) {
+  private static final int MOST_DELETIONS = 5;
+
   /** The lengths of the charts that the page offers. */
   public static final List<String> WINDOWS = List.of("15m", "1h", "6h");
 
@@ -51,7 +55,8 @@ public record ClusterPage(
         cluster.health().members(),
         cluster.backupHealth().flatMap(BackupHealth::failure),
         charts,
-        CompactionAdvice.suggested(cluster));
+        CompactionAdvice.suggested(cluster),
+        request.services().deletions().forOverview(cluster).notable(MOST_DELETIONS));
   }
 
   /** The concerns about the backup that {@link #restore} does not already state. */

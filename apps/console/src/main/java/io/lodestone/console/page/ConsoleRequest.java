@@ -10,8 +10,12 @@ import io.lodestone.console.keys.ValueFormatter;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
+import io.lodestone.repository.RecoveryTarget;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** One request of a user who has logged in. Confined to the request's thread. */
 public final class ConsoleRequest {
@@ -20,6 +24,7 @@ public final class ConsoleRequest {
   private final Parameters parameters;
   private final ConsoleUser user;
   private final String address;
+  private final Set<String> notes = new LinkedHashSet<>();
   private Optional<Moment> moment = Optional.empty();
 
   /**
@@ -64,7 +69,7 @@ public final class ConsoleRequest {
   /** The moment in the parameter {@code at}; empty for the present. */
   Optional<Moment> moment() throws IOException {
     if (moment.isEmpty()) {
-      moment = Moment.of(cluster(), parameters, "at");
+      moment = Moment.of(cluster(), parameters, "at", this::note);
     }
     return moment;
   }
@@ -73,7 +78,8 @@ public final class ConsoleRequest {
    * The moment to restore, which is the newest one unless the parameter {@code at} names another.
    */
   Moment momentToRestore() throws IOException {
-    Moment chosen = Moment.toRestore(cluster(), parameters);
+    RecoveryTarget target = target().orElse(RecoveryTarget.NEWEST);
+    Moment chosen = Moment.toRestore(cluster(), parameters, target, this::note);
     if (parameters.text("at").isPresent()
         || !chosen.lineage().equals(cluster().lineage(parameters))) {
       moment = Optional.of(chosen);
@@ -84,6 +90,26 @@ public final class ConsoleRequest {
   /** The moment that the page has asked for, if any. */
   public Optional<Moment> resolvedMoment() {
     return moment;
+  }
+
+  private Optional<RecoveryTarget> target() {
+    return Moment.target(cluster(), parameters, "at");
+  }
+
+  /** Whether the parameter {@code at} asks for the point before a deletion. */
+  public boolean asksForDeletion() {
+    return target().flatMap(RecoveryTarget::deletion).isPresent();
+  }
+
+  private void note(String warning) {
+    if (target().flatMap(RecoveryTarget::before).isPresent()) {
+      notes.add(KeyText.visible(warning));
+    }
+  }
+
+  /** If the moment was named by an incident: which one was found, and the other candidates. */
+  public List<String> momentNotes() {
+    return List.copyOf(notes);
   }
 
   void requireOperator() {

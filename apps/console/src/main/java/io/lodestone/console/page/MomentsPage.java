@@ -1,49 +1,39 @@
 package io.lodestone.console.page;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.console.keys.Deletion;
-import io.lodestone.console.keys.DeletionIndex;
+import io.lodestone.console.deletions.DeletionList;
+import io.lodestone.console.deletions.RecentDeletion;
+import io.lodestone.console.deletions.RecentDeletions;
 import io.lodestone.console.keys.KeyReader;
-import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RepositoryDescription;
-import io.lodestone.repository.deletions.DeletionIncident;
-import io.lodestone.repository.deletions.DeletionReports;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The moments of a backup that someone may want back, the newest first. They are the slider's
  * ticks.
  *
- * @param complete false if another request may find older deletions
- * @param massDeletions those that the agent reports and "the last mass deletion" means, the newest
+ * @param complete false if another request may find more deletions
+ * @param massDeletions those that "the last mass deletion" of the whole cluster means, the newest
  *     first
+ * @param deletions the newest and the largest of those among the moments
  */
 public record MomentsPage(
-    List<Notable> moments,
-    boolean complete,
-    @JsonIgnore Predicate<ByteString> ofKubernetes,
-    List<Incident> massDeletions) {
+    List<Notable> moments, boolean complete, List<Incident> massDeletions, DeletionList deletions) {
   private static final int MOST_MARKS = 20;
-  private static final int MOST_SUGGESTED = 5;
-
-  public MomentsPage(List<Notable> moments, boolean complete, Predicate<ByteString> ofKubernetes) {
-    this(moments, complete, ofKubernetes, List.of());
-  }
+  private static final int MOST_MASS_DELETIONS = 5;
+  private static final int MOST_DELETIONS = 10;
 
   /** A mass deletion, with the last revision before it. */
   public record Incident(long revision, Instant at, String text) {}
@@ -70,12 +60,14 @@ public record MomentsPage(
     KeyReader keys = request.services().keys();
     List<RepositoryDescription.Range> restorable = cluster.repository().restorable(lineage);
     Optional<Timeline> timeline = Timeline.of(restorable);
-    if (timeline.isEmpty()) {
-      return new MomentsPage(List.of(), true, key -> false);
+    Optional<LogTail> tail = cluster.repository().tail(lineage);
+    if (timeline.isEmpty() || tail.isEmpty()) {
+      return new MomentsPage(List.of(), true, List.of(), DeletionList.NONE);
     }
-    DeletionIndex.Found found = keys.deletions(cluster, lineage);
+    RecentDeletions recent = request.services().deletions();
+    DeletionList found = recent.of(cluster, lineage, tail.get());
     List<Notable> moments =
-        new ArrayList<>(found.deletions().stream().map(MomentsPage::before).toList());
+        new ArrayList<>(found.items().stream().map(MomentsPage::before).toList());
     KeyRange all = KeyRange.prefix(cluster.config().rootPrefix());
     for (Mark mark :
         cluster.repository().marks(lineage).stream()
@@ -90,22 +82,16 @@ public record MomentsPage(
     }
     moments.removeIf(moment -> !covers(restorable, moment.revision));
     moments.sort(Comparator.comparingLong(Notable::revision).reversed());
-    Optional<List<DeletionIncident>> searched = keys.massDeletions(cluster, lineage);
-    // A report may be newer than the last search.
-    Map<Long, DeletionIncident> mass = new TreeMap<>(Comparator.reverseOrder());
-    Stream.concat(
-            new DeletionReports(cluster.repository(), lineage).list().stream(),
-            searched.orElse(List.of()).stream())
-        .filter(one -> covers(restorable, one.revision()))
-        .forEach(one -> mass.put(one.revision(), one));
+    RecentDeletions.MassDeletions mass = recent.massDeletions(cluster, lineage, tail.get());
     return new MomentsPage(
         moments,
-        found.complete() && searched.isPresent(),
-        KubernetesKeys.of(cluster),
-        mass.values().stream()
-            .limit(MOST_SUGGESTED)
+        found.complete() && mass.complete(),
+        Lists.reverse(mass.found()).stream()
+            .filter(one -> covers(restorable, one.revision()))
+            .limit(MOST_MASS_DELETIONS)
             .map(one -> new Incident(one.revision(), one.at(), one.description()))
-            .toList());
+            .toList(),
+        found.notable(MOST_DELETIONS));
   }
 
   private static boolean covers(List<RepositoryDescription.Range> ranges, long revision) {
@@ -113,16 +99,16 @@ public record MomentsPage(
         .anyMatch(range -> range.firstRevision() <= revision && revision <= range.lastRevision());
   }
 
-  private static Notable before(Deletion deletion) {
+  private static Notable before(RecentDeletion deletion) {
     String where = deletion.path().isEmpty() ? "" : " in " + Formats.key(deletion.path());
     return new Notable(
         Kind.DELETION,
-        deletion.revision() - 1,
+        deletion.revision(),
         deletion.at(),
         deletion.keys(),
         deletion.path(),
-        deletion.keys() == 1
-            ? Formats.key(deletion.path()) + " deleted"
+        deletion.objects() || deletion.keys() == 1
+            ? deletion.text() + " deleted"
             : Formats.count(deletion.keys(), "key") + " deleted" + where);
   }
 
@@ -137,15 +123,5 @@ public record MomentsPage(
                 ? "Marked before a mass deletion, at revision "
                 : "Marked revision ")
             + Formats.number(mark.revision()));
-  }
-
-  /** The largest deletions, the newest first. */
-  public List<Notable> suggested() {
-    return moments.stream()
-        .filter(moment -> moment.kind == Kind.DELETION)
-        .sorted(Comparator.comparingLong(Notable::keys).reversed())
-        .limit(MOST_SUGGESTED)
-        .sorted(Comparator.comparingLong(Notable::revision).reversed())
-        .toList();
   }
 }

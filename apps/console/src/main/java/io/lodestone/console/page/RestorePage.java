@@ -1,8 +1,10 @@
 package io.lodestone.console.page;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.lodestone.api.KeyText;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.console.action.CommandLines;
+import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
@@ -29,6 +31,9 @@ import java.util.OptionalDouble;
  * @param laterLineages a warning if the backup continues in other lineages, which are not counted
  * @param recovery the plan of {@code lodestone recover}, for that target only
  * @param command empty for single keys, which the console brings back itself
+ * @param lag how far the backup reaches, if it is behind its cluster
+ * @param kubernetes whether the running cluster takes objects rather than keys
+ * @param recoverable whether {@link Target#RECOVER} can be planned
  */
 public record RestorePage(
     Lineage lineage,
@@ -45,7 +50,10 @@ public record RestorePage(
     String path,
     boolean bumpRevision,
     Optional<RecoveryPlan> recovery,
-    Optional<String> command) {
+    Optional<String> command,
+    Optional<String> lag,
+    @JsonIgnore boolean kubernetes,
+    @JsonIgnore boolean recoverable) {
   /** Where a restore goes. */
   public enum Target {
     /** Into the running cluster. */
@@ -116,7 +124,14 @@ public record RestorePage(
         path,
         bump,
         target == Target.RECOVER ? Optional.of(recovery(cluster, moment)) : Optional.empty(),
-        command.map(ShellCommand::toString));
+        command.map(ShellCommand::toString),
+        moment.lag(cluster),
+        KubernetesKeys.isKnownToOverlap(cluster, cluster.config().rootPrefix()),
+        isRecoverable(cluster));
+  }
+
+  private static boolean isRecoverable(Cluster cluster) {
+    return !cluster.hasOnlySnapshot() && cluster.backupConfig().prefix().isEmpty();
   }
 
   private static ShellCommand restoreCommand(Cluster cluster, Moment moment, boolean bump) {
@@ -140,7 +155,7 @@ public record RestorePage(
 
   private static RecoveryPlan recovery(Cluster cluster, Moment moment)
       throws IOException, InterruptedException {
-    if (cluster.hasOnlySnapshot() || cluster.backupConfig().prefix().isPresent()) {
+    if (!isRecoverable(cluster)) {
       throw RequestException.conflict(
           "a recovery can only be planned from a repository that covers the whole cluster",
           cluster.hasOnlySnapshot()

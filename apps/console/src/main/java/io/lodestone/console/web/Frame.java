@@ -5,14 +5,17 @@ import io.javalin.http.Context;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.console.auth.ConsoleUser;
 import io.lodestone.console.auth.LoginSessions;
+import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterSummary;
 import io.lodestone.console.monitor.Fleet;
+import io.lodestone.console.page.ChangesPage;
 import io.lodestone.console.page.ConsoleRequest;
 import io.lodestone.console.page.Timeline;
 import io.lodestone.console.text.Link;
+import io.lodestone.repository.KeyChange;
 import io.lodestone.repository.Lineage;
 import java.io.IOException;
 import java.time.Instant;
@@ -128,18 +131,54 @@ public final class Frame {
     return to("actions/" + name);
   }
 
+  /** Which incident the moment was found by, and the other candidates; none for other moments. */
+  public List<String> momentNotes() {
+    return request.map(ConsoleRequest::momentNotes).orElse(List.of());
+  }
+
   /**
-   * The action that brings back a key, or the keys in a folder, as they were at a revision.
+   * An action that restores from the chosen moment. "Before the last deletion" is passed on as it
+   * was typed, so that it means the deletion of what the action selects.
+   */
+  public Link restoring(String action) {
+    Link link = then("actions/" + action);
+    return asksForDeletion() ? link.with("at", parameter("at")) : link;
+  }
+
+  public boolean asksForDeletion() {
+    return request.orElseThrow().asksForDeletion();
+  }
+
+  /**
+   * The action that brings back an object, or the keys below a prefix, from the chosen moment.
+   * Empty if it would be refused, as for a folder that has objects of many types.
    *
    * @param kubernetes whether they are an API server's, and so must go through it
    */
-  public Link bringBack(ByteString path, long keys, long revision, boolean kubernetes) {
+  public Optional<Link> bringBack(ByteString path, boolean kubernetes) {
+    Cluster cluster = request.orElseThrow().cluster();
     if (kubernetes) {
-      return action("restore-objects").with("key", path).with("at", revision);
+      return KubernetesKeys.query(cluster, path)
+          .map(query -> restoring("restore-objects").with("key", path));
     }
-    return keys == 1
-        ? action("restore-key").with("key", path).with("version", revision)
-        : action("restore-prefix").with("prefix", path).with("at", revision);
+    return KubernetesKeys.isKnownToOverlap(cluster, path)
+        ? Optional.empty()
+        : Optional.of(restoring("restore-prefix").with("prefix", path));
+  }
+
+  /** The action that undoes one revision's changes; empty if it would be refused. */
+  public Optional<Link> undo(ChangesPage.Group changes, boolean kubernetes) {
+    long before = changes.write().orElseThrow().revision() - 1;
+    boolean deleted = changes.has(KeyChange.Kind.DELETED);
+    if (!kubernetes && changes.changes().size() == 1) {
+      return Optional.of(action("restore-key").with("key", changes.path()).with("version", before));
+    }
+    // An object's key goes last: by then, a namespace is empty.
+    boolean findsStart =
+        kubernetes && deleted && changes.changes().size() == 1 && parameter("to").isEmpty();
+    return bringBack(changes.path(), kubernetes)
+        .map(link -> link.with("at", findsStart ? "before the last deletion" : before))
+        .map(link -> link.with("overwrite", deleted ? "" : "true"));
   }
 
   /**

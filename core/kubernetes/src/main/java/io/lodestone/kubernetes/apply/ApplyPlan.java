@@ -45,6 +45,9 @@ public final class ApplyPlan {
           "resourceslices.resource.k8s.io",
           "storageversions.internal.apiserver.k8s.io");
 
+  static final String MANAGED_BY = "it is managed by ";
+  static final String AUTOMATIC = "the cluster creates it automatically";
+
   /** Each costs a pass over the log. Namespaces come first, and matter most. */
   private static final int MAX_HISTORIES_READ = 10;
 
@@ -136,17 +139,17 @@ public final class ApplyPlan {
     }
     Optional<OwnerReference> maker = object.controller().filter(owner -> makes(owner, type));
     if (maker.isPresent()) {
-      return Optional.of("it is managed by " + maker.get());
+      return Optional.of(MANAGED_BY + maker.get());
     }
     if (type.equals("endpoints")
         && servicesWithSelector.contains(List.of(ref.namespace(), ref.name()))) {
-      return Optional.of("it is managed by Service " + ref.name());
+      return Optional.of(MANAGED_BY + "Service " + ref.name());
     }
     if (REGISTER_THEMSELVES.contains(type)
         || isUnchangedDefaultAccount(object)
         || ref.typeAndName().equals("configmaps/kube-root-ca.crt")
         || object.json().at("/metadata/labels").has("kube-aggregator.kubernetes.io/automanaged")) {
-      return Optional.of("the cluster creates it automatically");
+      return Optional.of(AUTOMATIC);
     }
     return hasFinished(type, object.json().path("status"))
         ? Optional.of("it had finished, and would run again")

@@ -44,6 +44,12 @@ public record ObjectOutcome(
     FAILED
   }
 
+  /** Whether the object was left out because the cluster creates it again. */
+  public boolean returnsByItself() {
+    return action == RestoreAction.SKIPPED
+        && (note.startsWith(ApplyPlan.MANAGED_BY) || note.startsWith(ApplyPlan.AUTOMATIC));
+  }
+
   ObjectOutcome withNote(String more) {
     return withNote(more, List.of());
   }
