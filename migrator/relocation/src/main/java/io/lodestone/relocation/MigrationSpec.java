@@ -5,13 +5,10 @@ import com.google.common.net.HostAndPort;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.ClusterLogin;
-import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.HashTiming;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.restore.InitialCluster;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.FilePaths;
@@ -90,15 +87,6 @@ public record MigrationSpec(
           .put("to-initial-cluster-token", token)
           .put("to-data-dir", dataDir)
           .put("to-store-dir", storeDir);
-    }
-
-    /** Parses the new members. Fails with a hint if they are malformed. */
-    public ClusterSpec cluster() {
-      return InitialCluster.parse(token.orElse("etcd-cluster"), initialCluster);
-    }
-
-    public List<MemberSpec> members() {
-      return initialCluster.isEmpty() ? List.of() : cluster().members();
     }
   }
 

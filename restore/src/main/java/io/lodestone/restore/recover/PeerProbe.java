@@ -20,7 +20,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class PeerProbe implements Peers, PeerSearch.Ports {
   /** Allows for a busy member, and for three lost packets. A closed port answers at once. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final String HAS_LEADER = "etcd_server_has_leader";
+  private static final String IS_LEARNER = "etcd_server_is_learner";
 
   private final MemberProbe access;
   private final String ownEndpoint;
@@ -87,7 +92,10 @@ final class PeerProbe implements Peers, PeerSearch.Ports {
     if (!Endpoint.isSocket(url) && !isOpen(url)) {
       return Optional.empty();
     }
-    try (EtcdConnection member = EtcdConnection.open(optionsToAsk(url))) {
+    // A login would wait for a leader until it times out, and a learner refuses it.
+    ClientOptions withoutUser = access.logins().withoutUser(url, TIMEOUT);
+    boolean skipsLogin = access.logins().hasUser() && takesNoLogin(withoutUser);
+    try (EtcdConnection member = EtcdConnection.open(skipsLogin ? withoutUser : withLogin(url))) {
       StatusResponse status = member.status(member.endpoints().get(0));
       return Optional.of(
           new PeerStatus(
@@ -99,18 +107,13 @@ final class PeerProbe implements Peers, PeerSearch.Ports {
               Long.toHexString(status.getHeader().getMemberId())));
     } catch (LodestoneException e) {
       // One that wants a login may well have a leader.
-      return MemberProbe.needsLogin(e)
+      return !skipsLogin && MemberProbe.needsLogin(e)
           ? Optional.of(new PeerStatus(url, PeerStatus.State.HAS_LEADER, "", 0, List.of()))
           : Optional.empty();
     }
   }
 
-  /** A login needs a leader and a voter, so other members are asked without one. */
-  private ClientOptions optionsToAsk(String url) {
-    ClientOptions withoutUser = access.logins().withoutUser(url, TIMEOUT);
-    if (access.logins().hasUser() && takesNoLogin(withoutUser)) {
-      return withoutUser;
-    }
+  private ClientOptions withLogin(String url) {
     LoginChoice.Chosen chosen = access.logins().at(url, TIMEOUT);
     chosen
         .refusals()
@@ -124,12 +127,16 @@ final class PeerProbe implements Peers, PeerSearch.Ports {
     return chosen.options();
   }
 
+  /** Asks the member's metrics, since it may want a login even for its status. */
   private static boolean takesNoLogin(ClientOptions withoutUser) {
-    try (EtcdConnection member = EtcdConnection.open(withoutUser)) {
-      StatusResponse status = member.status(member.endpoints().get(0));
-      return status.getLeader() == 0 || status.getIsLearner();
-    } catch (LodestoneException e) {
-      return false; // It may want a login even for its status, or another certificate.
+    try {
+      Map<String, Double> metrics =
+          new MetricsScraper(withoutUser)
+              .sums(withoutUser.endpoints().get(0), Set.of(HAS_LEADER, IS_LEARNER));
+      return metrics.getOrDefault(HAS_LEADER, 1.0) == 0
+          || metrics.getOrDefault(IS_LEARNER, 0.0) > 0;
+    } catch (IOException | LodestoneException e) {
+      return false; // Then the login finds out, if more slowly.
     }
   }
 

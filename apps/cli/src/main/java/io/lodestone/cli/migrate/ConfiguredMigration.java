@@ -101,7 +101,7 @@ final class ConfiguredMigration {
               .toOptions());
     }
     if (method.byMembers()) {
-      migration.byMembers(spec.destination().members());
+      migration.byMembers(NewMembers.of(spec));
     }
     if (method.copyUsers().orElse(false)) {
       migration.copyUsers();
@@ -111,7 +111,7 @@ final class ConfiguredMigration {
   private void applyDestination(MigrationBuilder migration) {
     spec.destination()
         .dataDir()
-        .ifPresent(parent -> migration.toDataDir(parent, spec.destination().cluster()));
+        .ifPresent(parent -> migration.toDataDir(parent, NewMembers.cluster(spec)));
     spec.destination().storeDir().ifPresent(migration::toStoreDir);
     if (spec.method().toRunning()) {
       migration.toRunning();
@@ -147,9 +147,7 @@ final class ConfiguredMigration {
         .dataDir()
         .map(
             parent ->
-                destination.members().stream()
-                    .map(member -> parent.resolve(member.name()))
-                    .toList())
+                NewMembers.of(spec).stream().map(member -> parent.resolve(member.name())).toList())
         .orElse(destination.storeDir().stream().toList());
   }
 
@@ -207,8 +205,7 @@ final class ConfiguredMigration {
   private MethodChoice chooseMethod() throws IOException, InterruptedException {
     boolean allowsLateSeed =
         spec.cutover().fenceKind() != FenceKind.AUTH && spec.machines().hosts().isEmpty();
-    MethodChoice choice =
-        MethodChoice.inspect(source(), destination(), spec.destination().members());
+    MethodChoice choice = MethodChoice.inspect(source(), destination(), NewMembers.of(spec));
     return allowsLateSeed ? choice : choice.withoutLateSeed();
   }
 }

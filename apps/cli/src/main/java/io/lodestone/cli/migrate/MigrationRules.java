@@ -58,7 +58,7 @@ final class MigrationRules {
   }
 
   private static void requireOneForEachMember(MigrationSpec spec) {
-    int members = spec.destination().members().size();
+    int members = NewMembers.of(spec).size();
     int endpoints = spec.destination().access().endpoints().size();
     int hosts = spec.machines().hosts().size();
     refuseIf(
