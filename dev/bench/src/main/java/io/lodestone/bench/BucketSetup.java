@@ -84,7 +84,8 @@ final class BucketSetup implements AutoCloseable {
   void init(String repository) throws IOException, InterruptedException {
     run("init", repository, "--yes", "--endpoints", etcd.endpoints().get(0));
     editSettings(
-        "spool-directory:.*", "spool-directory: " + folder + "\nlisten: 127.0.0.1:" + metricsPort);
+        "(?m)^clusters:",
+        "spool-directory: " + folder + "\nlisten: 127.0.0.1:" + metricsPort + "\nclusters:");
   }
 
   void editSettings(String pattern, String replacement) throws IOException {

@@ -64,6 +64,24 @@ final class ShortLivedNamespacesTest {
   }
 
   @Test
+  void survivesDamagedJsonAndLeases() {
+    String json =
+        "{\"kind\":[1],\"metadata\":{\"labels\":{},\"creationTimestamp\":\"2026-11-01T00:00:00Z\"}}";
+    assertThat(ObjectTimestamps.parse(ByteString.copyFromUtf8(json))).isPresent();
+    ByteString lease =
+        ByteString.copyFromUtf8("k8s\0").concat(nested(2, nested(2, time(4, CREATED))));
+    assertThat(ObjectTimestamps.renewal(lease)).contains(Instant.ofEpochSecond(CREATED));
+    Random random = new Random(1);
+    for (int i = 0; i < 4_000; i++) {
+      byte[] bytes = (i % 2 == 0 ? ByteString.copyFromUtf8(json) : lease).toByteArray();
+      bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+      ByteString damaged = ByteString.copyFrom(bytes, 0, bytes.length - random.nextInt(3));
+      assertThatCode(() -> ObjectTimestamps.parse(damaged)).doesNotThrowAnyException();
+      assertThatCode(() -> ObjectTimestamps.renewal(damaged)).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
   void survivesDamagedObjects() {
     Random random = new Random(1);
     for (int i = 0; i < 2_000; i++) {

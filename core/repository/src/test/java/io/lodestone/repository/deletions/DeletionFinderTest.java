@@ -1,0 +1,454 @@
+package io.lodestone.repository.deletions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.revisions.StreamItem.Reason;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Finds deletions in logs whose times the test has chosen. */
+final class DeletionFinderTest {
+  private static final Lineage LINEAGE = new Lineage(7, 1);
+  private static final String SHOP = "/registry/namespaces/shop";
+  private static final String SETTINGS = "/registry/configmaps/shop/";
+  private static final String ENCRYPTED = "k8s:enc:aescbc:v1:key1:";
+  private static final DeletionScope ROUTES = DeletionScope.ofPrefixes(List.of(bytes("/routes/")));
+  private static final DeletionScope NAMESPACE =
+      new DeletionScope(
+          KeyRange.prefix(bytes("/registry/")),
+          key -> key.toStringUtf8().matches(".*/shop(/.*)?"),
+          Optional.of(bytes(SHOP)),
+          Optional.empty(),
+          ObjectStorage.DEFAULT);
+
+  @TempDir Path folder;
+  private WrittenLog log;
+
+  private record Answer(Deletion deletion, Map<String, String> keys) {}
+
+  @BeforeEach
+  void start() throws Exception {
+    log = new WrittenLog(folder.resolve("repository"));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    log.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void startsAtMarkOfNamespaceWhetherOrNotAgentRan(boolean agentRuns) throws Exception {
+    log.startControlPlane();
+    createShop(5);
+    if (!agentRuns) {
+      log.stopAgent();
+    }
+    log.delete(SETTINGS + 0);
+    log.pass(5);
+    log.putObject("/registry/deployments/shop/web", false);
+    log.pass(20);
+    long before = log.revision();
+    Instant began = log.now();
+    deleteShop(1, 5);
+    log.pass(600);
+
+    Deletion found = find(NAMESPACE).deletion;
+
+    assertThat(found.before()).isEqualTo(before);
+    assertThat(found.at()).isBetween(began.minusSeconds(2), began);
+    assertThat(found.subject()).isEqualTo("namespace shop, 5 objects");
+    assertThat(found.doubts())
+        .singleElement()
+        .asString()
+        .contains("begun earlier", "configmaps/shop/0");
+    assertThat(wholeCluster()).isEqualTo(before);
+  }
+
+  @Test
+  void includesPruneBeforeNamespaceAndNamesLaterStart() throws Exception {
+    createShop(5);
+    log.putObject("/registry/clusterroles/shop-reader", false);
+    log.pass(200);
+    log.delete("/registry/clusterroles/shop-reader");
+    long before = log.revision();
+    log.delete(SETTINGS + 0);
+    log.pass(2);
+    log.delete(SETTINGS + 1);
+    long unmarked = log.revision();
+    deleteShop(2, 5);
+
+    Deletion found = find(NAMESPACE).deletion;
+
+    assertThat(found.before()).isEqualTo(before);
+    assertThat(found.doubts())
+        .containsExactly(
+            "the deletion may have begun later: revision "
+                + unmarked
+                + " leaves out configmaps/shop/0, configmaps/shop/1");
+    assertThat(wholeCluster()).isEqualTo(before - 1);
+  }
+
+  @Test
+  void findsMarkOfNamespaceThatTerminatedLongAfterIt() throws Exception {
+    createShop(5);
+    long before = log.revision();
+    log.putObject(SHOP, true);
+    log.delete(SETTINGS + 0);
+    writeElsewhere(90_000);
+    log.base(Reason.REQUESTED);
+    log.pass(300);
+    deleteShop(1, 5);
+
+    assertThat(find(NAMESPACE).deletion.before()).isEqualTo(before);
+  }
+
+  @Test
+  void ignoresChangesDuringTermination() throws Exception {
+    createShop(2);
+    log.put(SETTINGS + 1, "before");
+    log.putObject(SHOP, true);
+    log.put(SETTINGS + 1, "torn down");
+    deleteShop(0, 2);
+
+    assertThat(find(NAMESPACE).keys).containsEntry(SETTINGS + 1, "before");
+  }
+
+  @Test
+  void saysThatEncryptionHidesTheMark() throws Exception {
+    for (String key : List.of(SHOP, SETTINGS + 0, "/registry/serviceaccounts/shop/default")) {
+      log.put(key, ENCRYPTED);
+    }
+    log.pass(300);
+    log.put(SHOP, ENCRYPTED + "with a label");
+    log.pass(20);
+    log.put(SETTINGS + 0, ENCRYPTED + "changed");
+    long before = log.revision();
+    log.put(SHOP, ENCRYPTED + "marked");
+    log.pass(5);
+    log.delete("/registry/serviceaccounts/shop/default");
+    log.put(SHOP, ENCRYPTED + "with conditions");
+    log.pass(600);
+    log.delete(SETTINGS + 0);
+    log.delete(SHOP);
+
+    Answer found = find(NAMESPACE);
+
+    assertThat(found.deletion.before()).isEqualTo(before);
+    assertThat(found.keys)
+        .containsEntry(SHOP, ENCRYPTED + "with a label")
+        .containsEntry(SETTINGS + 0, ENCRYPTED + "changed");
+    assertThat(found.deletion.doubts())
+        .anyMatch(doubt -> doubt.contains("encryption at rest hides"));
+  }
+
+  @Test
+  void startsWholeClusterBeforeMarkOfDefinition() throws Exception {
+    String definition =
+        "/registry/apiextensions.k8s.io/customresourcedefinitions/shops.example.com";
+    log.putObject(definition, false);
+    putAll("/registry/example.com/shops/default/", 30);
+    log.putObject(definition, false);
+    long before = log.revision();
+    log.putObject(definition, true);
+    deleteAll("/registry/example.com/shops/default/", 0, 30);
+    log.delete(definition);
+
+    assertThat(wholeCluster()).isEqualTo(before);
+    assertThat(recent()).containsExactly("CRD shops.example.com, 30 objects");
+  }
+
+  @Test
+  void leavesOutKeyThatWasDeletedBeforePause() throws Exception {
+    putAll("/routes/", 5);
+    log.delete("/routes/0");
+    log.pass(31);
+    deleteAll("/routes/", 1, 5);
+
+    assertThat(find(ROUTES).keys)
+        .containsOnlyKeys("/routes/1", "/routes/2", "/routes/3", "/routes/4");
+  }
+
+  @Test
+  void joinsLoopAcrossAbsenceOfAgentAndSaysSo() throws Exception {
+    putAll("/routes/", 5);
+    deleteAll("/routes/", 0, 2);
+    log.stopAgent();
+    deleteAll("/routes/", 2, 5);
+    log.pass(3600);
+
+    Answer found = find(ROUTES);
+
+    assertThat(found.keys).hasSize(5);
+    assertThat(found.deletion.doubts())
+        .singleElement()
+        .asString()
+        .contains("leaves out /routes/0, /routes/1");
+  }
+
+  @Test
+  void doesNotClaimTimeOfDeletionThatNoAgentSaw() throws Exception {
+    putAll("/routes/", 5);
+    log.stopAgent();
+    deleteAll("/routes/", 0, 5);
+    log.pass(3600);
+
+    Deletion found = find(ROUTES).deletion;
+
+    assertThat(found.when(log.now())).startsWith("at or before");
+    assertThat(found.doubts()).singleElement().asString().contains("no agent was running");
+  }
+
+  @Test
+  void isNotMisledByKeysThatComeAndGo() throws Exception {
+    putAll("/routes/", 40);
+    churn(0, 100);
+    for (int i = 0; i < 40; i++) {
+      log.delete("/routes/" + i);
+      if (i % 5 == 2) {
+        churn(1000 + i, 1);
+      }
+    }
+    churn(2000, 100);
+
+    Answer found = find(ROUTES, DeletionChoice.LAST_LARGE);
+
+    assertThat(found.keys.keySet()).filteredOn(key -> !key.contains("temporary")).hasSize(40);
+    // Number 99 went right before the loop, and those from 1000 on during it.
+    assertThat(found.keys.keySet())
+        .allMatch(key -> key.matches("/routes/(\\d+|temporary(99|10..))"));
+  }
+
+  @Test
+  void passesOverSmallLaterDeletionOnlyForMassDeletion() throws Exception {
+    putAll("/routes/", 30);
+    long mass = log.revision();
+    deleteAll("/routes/", 0, 25);
+    log.pass(300);
+    long small = log.revision();
+    log.delete("/routes/29");
+
+    Deletion large = find(ROUTES, DeletionChoice.LAST_LARGE).deletion;
+
+    assertThat(large.before()).isEqualTo(mass);
+    assertThat(large.doubts()).singleElement().asString().contains("came later", "/routes/29");
+    assertThat(find(ROUTES).deletion.before()).isEqualTo(small);
+    assertThat(find(ROUTES, DeletionChoice.after(mass)).deletion.before()).isEqualTo(mass);
+    assertThat(find(ROUTES, DeletionChoice.LAST.upTo(small)).deletion.before()).isEqualTo(mass);
+  }
+
+  @Test
+  void findsSameDeletionAgainAfterItsRestoreButNotAfterNextOne() throws Exception {
+    putAll("/routes/", 30);
+    long first = log.revision();
+    deleteAll("/routes/", 0, 30);
+    log.pass(60);
+    putAll("/routes/", 30);
+    assertThat(find(ROUTES, DeletionChoice.LAST_LARGE).deletion.before()).isEqualTo(first);
+    assertThat(recent()).isEmpty();
+
+    long second = log.revision();
+    deleteAll("/routes/", 0, 4);
+
+    assertThat(find(ROUTES, DeletionChoice.LAST_LARGE).deletion.before()).isEqualTo(second);
+  }
+
+  @Test
+  void ignoresExpiryOfLeaseThatWasGrantedBeforeTheLog() throws Exception {
+    putAll("/routes/", 3);
+    for (int i = 0; i < 30; i++) {
+      log.put("/routes/leased" + i, bytes("up"), 5);
+    }
+    writeElsewhere(90_000);
+    log.pass(300);
+    long before = log.revision();
+    deleteAll("/routes/", 0, 3);
+    log.pass(300);
+    deleteAll("/routes/leased", 0, 30);
+
+    assertThat(find(ROUTES).deletion.before()).isEqualTo(before);
+  }
+
+  @Test
+  void findsDeletionInGapAndNamesTheGap() throws Exception {
+    putAll("/routes/", 5);
+    long before = log.revision();
+    log.stopAgent();
+    log.put("/routes/1", "never captured");
+    deleteAll("/routes/", 0, 5);
+    log.pass(60);
+    log.base(Reason.COMPACTED);
+
+    Answer found = find(ROUTES);
+
+    assertThat(found.deletion.before()).isEqualTo(before);
+    assertThat(found.keys).hasSize(5);
+    assertThat(found.deletion.doubts()).anyMatch(doubt -> doubt.contains("lacks the revisions"));
+  }
+
+  @Test
+  void findsMarkedDeletionAfterRetentionHasRemovedItsLog() throws Exception {
+    createShop(5);
+    log.catchUp();
+    long before = log.revision();
+    log.repository.mark(LINEAGE, before, Clock.fixed(log.now(), ZoneOffset.UTC));
+    log.pass(60);
+    deleteShop(0, 5);
+    for (int base = 0; base < 3; base++) {
+      log.pass(7200);
+      log.put("/other", "" + base);
+      log.base(Reason.REQUESTED);
+    }
+    log.repository.expire(
+        LINEAGE,
+        RetentionPolicy.parse("any point for 1 h"),
+        Clock.fixed(log.now(), ZoneOffset.UTC));
+    assertThat(log.repository.source(LINEAGE).recoveryPoints().findCovering(before + 3)).isEmpty();
+
+    assertThat(find(NAMESPACE).deletion.before()).isEqualTo(before);
+  }
+
+  @Test
+  void correctsReportOfEarlierBuild() throws Exception {
+    createShop(5);
+    long guessed = log.revision();
+    log.putObject("/registry/secrets/shop/payment", false);
+    long before = log.revision();
+    deleteShop(0, 5);
+    log.catchUp();
+    new DeletionReports(log.repository, LINEAGE)
+        .add(new DeletionIncident(guessed, log.now(), "the namespace shop was deleted"));
+
+    assertThat(log.repository.resolver(Clock.systemUTC()).moments().stream().skip(1))
+        .singleElement()
+        .returns(before, RecoveryMoment::revision)
+        .returns("before the namespace shop was deleted", RecoveryMoment::description);
+  }
+
+  @Test
+  void givesMarkTheTimeOfItsRevision() throws Exception {
+    log.pass(10);
+    log.put("/a", "1");
+    Instant written = log.now();
+    log.pass(600);
+    log.put("/a", "2");
+    log.catchUp();
+    log.repository.mark(LINEAGE, log.revision() - 1, Clock.systemUTC());
+
+    assertThat(log.repository.resolver(Clock.systemUTC()).moments().get(1).at()).isEqualTo(written);
+  }
+
+  @Test
+  void listsRecentDeletionsApart() throws Exception {
+    createShop(5);
+    putAll("/routes/", 3);
+    log.putObject("/registry/secrets/billing/key", false);
+    log.putObject("/registry/pods/billing/web", false);
+    deleteShop(0, 5);
+    deleteAll("/routes/", 0, 3);
+    log.delete("/registry/secrets/billing/key");
+    log.delete("/registry/pods/billing/web");
+
+    assertThat(recent())
+        .containsExactly(
+            "secrets/billing/key", "3 keys below /routes/", "namespace shop, 6 objects");
+  }
+
+  private void createShop(int settings) throws Exception {
+    log.putObject(SHOP, false);
+    log.putObject("/registry/deployments/shop/web", false);
+    putAll(SETTINGS, settings);
+  }
+
+  private void deleteShop(int from, int to) throws Exception {
+    log.putObject(SHOP, true);
+    log.pass(5);
+    deleteAll(SETTINGS, from, to);
+    log.delete("/registry/deployments/shop/web");
+    log.delete(SHOP);
+  }
+
+  private void putAll(String prefix, int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      log.putObject(prefix + i, false);
+    }
+  }
+
+  private void deleteAll(String prefix, int from, int to) throws Exception {
+    for (int i = from; i < to; i++) {
+      log.delete(prefix + i);
+    }
+  }
+
+  private void churn(int first, int count) throws Exception {
+    for (int i = first; i < first + count; i++) {
+      log.put("/routes/temporary" + i, "");
+      log.pass(1);
+      log.delete("/routes/temporary" + i);
+    }
+  }
+
+  /** Enough that the finder must read further back than it does at first. */
+  private void writeElsewhere(int revisions) throws Exception {
+    for (int i = 0; i < revisions; i++) {
+      log.put("/other", "");
+    }
+  }
+
+  private Answer find(DeletionScope scope) throws Exception {
+    return find(scope, DeletionChoice.LAST);
+  }
+
+  private Answer find(DeletionScope scope, DeletionChoice choice) throws Exception {
+    log.catchUp();
+    DeletedSelection selection = new DeletedSelection(List.of(scope), List.of(), choice);
+    try (StateBeforeDeletion state =
+        StateBeforeDeletion.find(log.repository, LINEAGE, selection, folder).orElseThrow()) {
+      Map<String, String> keys = new TreeMap<>();
+      state
+          .state()
+          .rows(
+              scope.range(),
+              row -> keys.put(row.key().toStringUtf8(), row.keyValue().getValue().toStringUtf8()));
+      return new Answer(state.deletions().get(0), keys);
+    }
+  }
+
+  private long wholeCluster() throws Exception {
+    log.catchUp();
+    return log.repository
+        .resolver(Clock.systemUTC())
+        .toRestore(RecoveryTarget.beforeLast(RecoveryTarget.Incident.MASS_DELETION))
+        .revision();
+  }
+
+  private List<String> recent() throws Exception {
+    log.catchUp();
+    return new DeletionFinder(log.repository, LINEAGE, folder)
+        .recent(ByteString.EMPTY, ObjectStorage.DEFAULT, 200_000, 10).stream()
+            .map(Deletion::subject)
+            .toList();
+  }
+
+  private static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+}
