@@ -161,8 +161,8 @@ spec:
               toTime:
                 description: 'The state at this time: 2026-11-01T12:00:00Z, or ''10
                   minutes ago'', counted from the creation of this resource. The default
-                  time zone is UTC. Like --at, it also takes ''before the last mass
-                  deletion'' and ''before the last loss''.'
+                  time zone is UTC. Like --at, it also takes ''before the last deletion'',
+                  ''before the last mass deletion'' and ''before the last loss''.'
                 type: string
               volumes:
                 description: Write the volumes of the cluster's StatefulSet, including

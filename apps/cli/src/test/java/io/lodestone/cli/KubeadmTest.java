@@ -27,7 +27,7 @@ final class KubeadmTest extends KubeadmAccidents {
     assertThat(cp1.followGuide("lodestone recover", 1))
         .contains("restore objects")
         .doesNotContain("Which point");
-    cp1.followGuide("lodestone restore objects ns/shop --all --at 'before the last mass deletion'");
+    cp1.followGuide("lodestone restore objects ns/shop --all");
 
     assertThat(cp1.query("kubectl -n shop get configmaps -o name | grep -c item-")).isEqualTo("40");
     assertRecovered();

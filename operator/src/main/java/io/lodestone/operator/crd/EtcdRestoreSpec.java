@@ -64,7 +64,7 @@ public record EtcdRestoreSpec(
     @JsonPropertyDescription(
             "The state at this time: 2026-11-01T12:00:00Z, or '10 minutes ago', counted from"
                 + " the creation of this resource. The default time zone is UTC."
-                + " Like --at, it also takes 'before the last mass deletion' and 'before the last loss'.")
+                + " Like --at, it also takes 'before the last deletion', 'before the last mass deletion' and 'before the last loss'.")
         Optional<String> toTime,
     @JsonPropertyDescription(
             "Write the volumes of the cluster's StatefulSet, including users and roles, and"
