@@ -11,6 +11,7 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.DeletedSelection;
 import io.lodestone.repository.deletions.DeletionChoice;
+import io.lodestone.repository.deletions.DeletionResolver;
 import io.lodestone.repository.deletions.DeletionScope;
 import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.restore.keys.KeySelection;
@@ -41,7 +42,7 @@ record DeletedKeys(
 
   boolean mayApply() {
     return choice.isPresent()
-        || asked.deletion().isPresent()
+        || DeletionChoice.of(asked).isPresent()
         || asked.equals(RecoveryTarget.NEWEST);
   }
 
@@ -49,19 +50,19 @@ record DeletedKeys(
   Optional<StateBeforeDeletion> find(Repository repository, Optional<String> lineage, Path spool)
       throws IOException {
     LineageResolver resolver = repository.resolver(Clock.systemUTC()).naming(lineage);
+    DeletionResolver deletions = new DeletionResolver(repository, resolver, spool);
     if (choice.isPresent()) {
       return Optional.of(
-          resolver
-              .beforeDeletion(all(choice.get()), spool)
+          deletions
+              .find(all(choice.get()))
               .orElseThrow(
                   () ->
                       new LodestoneException(
                           "the backup no longer has that deletion",
                           "choose a revision or a time instead")));
     }
-    if (asked.deletion().isPresent()) {
-      return resolver.orWholeCluster(
-          () -> resolver.beforeDeletion(all(asked.deletion().get()), spool));
+    if (DeletionChoice.of(asked).isPresent()) {
+      return deletions.orWholeCluster(() -> deletions.find(all(DeletionChoice.of(asked).get())));
     }
     // If nothing is gone, the restore resolves this point again, and gives its warnings.
     Lineage newest =
@@ -72,9 +73,7 @@ record DeletedKeys(
             .toRestore(RecoveryTarget.NEWEST)
             .lineage();
     BackupContents contents = repository.contents(newest, spool);
-    return resolver
-        .naming(lineage.or(() -> Optional.of(newest.toString())))
-        .beforeDeletion(gone(contents.at(Math.min(upTo, contents.newestRevision()))), spool);
+    return deletions.find(gone(contents.at(Math.min(upTo, contents.newestRevision()))));
   }
 
   private DeletedSelection all(DeletionChoice chosen) {

@@ -5,10 +5,6 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
-import io.lodestone.repository.chain.Damage;
-import io.lodestone.repository.deletions.DeletedSelection;
-import io.lodestone.repository.deletions.Deletion;
-import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.moments.MomentFinder;
@@ -18,7 +14,6 @@ import io.lodestone.repository.owner.OwnedLineages;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -163,10 +158,13 @@ public final class LineageResolver {
    * state of a cluster that has lost data or may be a diverged member's, and no lineage is named.
    */
   public RepositorySource toRestore(RecoveryTarget target) throws IOException {
-    return unlessInDoubt(resolve(target, /* restoring= */ true));
+    RepositorySource point = resolve(target, /* restoring= */ true);
+    checkRestorable(point);
+    return point;
   }
 
-  private RepositorySource unlessInDoubt(RepositorySource point) throws IOException {
+  /** Fails as {@link #toRestore} does if a point may be a diverged member's. */
+  public void checkRestorable(RepositorySource point) throws IOException {
     Optional<MemberChecks.Doubt> doubt = doubt(point);
     if (doubt.isPresent() && !doubt.get().accepted() && named.isEmpty()) {
       throw new LineageChoiceException(
@@ -176,7 +174,6 @@ public final class LineageResolver {
               + " to restore this one anyway");
     }
     doubt.map(MemberChecks.Doubt::text).ifPresent(warnings);
-    return point;
   }
 
   private Optional<MemberChecks.Doubt> doubt(RepositorySource point) throws IOException {
@@ -207,76 +204,27 @@ public final class LineageResolver {
     return new MomentFinder(repository, origins, current()).all();
   }
 
-  /**
-   * Selected keys as they were before their own deletion; empty if the backup has none. Says which
-   * deletion it has found, and what is uncertain. The caller closes the result.
-   */
-  public Optional<StateBeforeDeletion> beforeDeletion(DeletedSelection selection, Path spool)
-      throws IOException {
-    if (selection.deleted().isEmpty()) {
-      return Optional.empty();
-    }
-    MomentFinder finder = new MomentFinder(repository, origins, current());
-    Optional<StateBeforeDeletion> found = reading(() -> finder.beforeDeletion(selection, spool));
-    try {
-      for (Deletion deletion : found.map(StateBeforeDeletion::deletions).orElse(List.of())) {
-        RepositorySource unused =
-            unlessInDoubt(repository.source(deletion.lineage()).at(deletion.before()));
-        warnings.accept(
-            "using revision "
-                + deletion.before()
-                + ", before the deletion of "
-                + deletion.subject()
-                + ", "
-                + deletion.when(clock.instant()));
-        deletion.doubts().forEach(warnings);
-      }
-      return found;
-    } catch (IOException | RuntimeException e) {
-      found.orElseThrow().close();
-      throw e;
-    }
+  /** The current lineage, and then those that were in use before it, the latest first. */
+  public List<Lineage> ancestry() throws IOException {
+    return List.copyOf(new MomentFinder(repository, origins, current()).ancestry());
   }
 
-  /** A search of the log. */
-  public interface Search<T> {
-    T run() throws IOException, InterruptedException;
-  }
-
-  /**
-   * Runs a search for the deletion of selected keys. If it finds none or meets damage, warns that
-   * the caller will take the point of the whole cluster, and returns empty.
-   */
-  public <T> Optional<T> orWholeCluster(Search<Optional<T>> search) throws IOException {
-    String instead = "; looking for the cluster's last mass deletion instead";
-    try {
-      Optional<T> found = reading(search);
-      if (found.isEmpty()) {
-        warnings.accept("the backup has no deletion of what you have selected" + instead);
-      }
-      return found;
-    } catch (LodestoneException e) {
-      warnings.accept(Damage.orRethrow(e).message() + instead);
-      return Optional.empty();
-    }
-  }
-
-  private static <T> T reading(Search<T> search) throws IOException {
-    try {
-      return search.run();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the log was read");
-    }
+  /** Tells the person something about the choice of a point. */
+  public void warn(String text) {
+    warnings.accept(text);
   }
 
   private RecoveryMoment beforeLast(RecoveryTarget.Incident incident) throws IOException {
     MomentFinder finder = new MomentFinder(repository, origins, current());
     boolean isLoss = incident == RecoveryTarget.Incident.LOSS;
-    MomentFinder.MassDeletions deletions =
-        isLoss
-            ? new MomentFinder.MassDeletions(List.of(), List.of())
-            : reading(finder::massDeletions);
+    MomentFinder.MassDeletions deletions;
+    try {
+      deletions =
+          isLoss ? new MomentFinder.MassDeletions(List.of(), List.of()) : finder.massDeletions();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the log was read");
+    }
     List<RecoveryMoment> found = isLoss ? finder.losses() : deletions.moments();
     if (found.isEmpty()) {
       throw new LodestoneException(

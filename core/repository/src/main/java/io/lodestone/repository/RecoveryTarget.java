@@ -1,7 +1,6 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.deletions.DeletionChoice;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.Numbers;
 import java.time.Duration;
@@ -85,13 +84,6 @@ public record RecoveryTarget(
   /** The point before the last incident of this kind. Only a repository knows it. */
   public static RecoveryTarget beforeLast(Incident incident) {
     return new RecoveryTarget(OptionalLong.empty(), Optional.empty(), Optional.of(incident));
-  }
-
-  /** Which deletion of selected keys this point means; empty if it is another kind of point. */
-  public Optional<DeletionChoice> deletion() {
-    return before
-        .filter(incident -> incident != Incident.LOSS)
-        .map(kind -> kind == Incident.DELETION ? DeletionChoice.LAST : DeletionChoice.LAST_LARGE);
   }
 
   public static RecoveryTarget of(long revision) {

@@ -70,9 +70,9 @@ public final class DeletionBench {
       writeDay(writer);
     }
     System.out.println(
-        "| namespace | found, and its objects listed | listed at a known revision | the search |");
-    compare("deleted five minutes ago", 1);
-    compare("deleted a day ago", 0);
+        "| namespace | finding it | listing its objects too | that at a known revision |");
+    measure("deleted five minutes ago", 1);
+    measure("deleted a day ago", 0);
   }
 
   private void writeBase(RepositoryWriter writer, long clusterId) throws Exception {
@@ -150,34 +150,27 @@ public final class DeletionBench {
             : "/registry/configmaps/team-" + namespace + "/settings-" + object);
   }
 
-  private void compare(String title, int namespace) throws Exception {
-    double[] searched = new double[ROUNDS];
-    double[] known = new double[ROUNDS];
-    long searchedBytes = 0;
-    long knownBytes = 0;
-    for (int round = 0; round < ROUNDS; round++) {
-      MeasuredProcess search = list(namespace, "before the last deletion");
-      MeasuredProcess plain = list(namespace, Long.toString(before[namespace]));
-      searched[round] = search.seconds();
-      known[round] = plain.seconds();
-      searchedBytes = Math.max(searchedBytes, search.peakBytes());
-      knownBytes = Math.max(knownBytes, plain.peakBytes());
-    }
-    double with = Quantiles.median().compute(searched);
-    double without = Quantiles.median().compute(known);
+  private void measure(String title, int namespace) throws Exception {
+    String name = "ns/team-" + namespace;
+    String point = "--at=before the last deletion";
     System.out.printf(
-        Locale.ROOT,
-        "| %s | %.1f s, %d MiB | %.1f s, %d MiB | %.1f s |%n",
+        "| %s | %s | %s | %s |%n",
         title,
-        with,
-        searchedBytes >> 20,
-        without,
-        knownBytes >> 20,
-        with - without);
+        time("backup", "get", name, "--keys-only", point),
+        time("backup", "get", name, "--keys-only", point, "--all"),
+        time("backup", "get", name, "--keys-only", "--at=" + before[namespace], "--all"));
   }
 
-  private MeasuredProcess list(int namespace, String point) throws Exception {
-    return setup.run(
-        "backup", "get", "ns/team-" + namespace, "--all", "--keys-only", "--at", point);
+  /** The median time of a whole process, and its highest memory. */
+  private String time(String... command) throws Exception {
+    double[] seconds = new double[ROUNDS];
+    long bytes = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      MeasuredProcess process = setup.run(command);
+      seconds[round] = process.seconds();
+      bytes = Math.max(bytes, process.peakBytes());
+    }
+    return String.format(
+        Locale.ROOT, "%.1f s, %d MiB", Quantiles.median().compute(seconds), bytes >> 20);
   }
 }

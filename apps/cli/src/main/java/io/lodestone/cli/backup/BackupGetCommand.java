@@ -21,6 +21,7 @@ import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ObjectSelection;
 import io.lodestone.repository.BackupContents.KeyVisitor;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.deletions.DeletionChoice;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -102,7 +103,7 @@ public final class BackupGetCommand implements Callable<Integer> {
     RecoveryTarget target = point.target();
     boolean namesObjects =
         key.isPresent()
-            && target.deletion().isPresent()
+            && DeletionChoice.of(target).isPresent()
             && !values.showsBytes()
             && ObjectQuery.namesBuiltInType(arguments.get(0));
     if (asksForObjects() || namesObjects) {

@@ -14,6 +14,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.deletions.DeletedSelection;
 import io.lodestone.repository.deletions.DeletionChoice;
+import io.lodestone.repository.deletions.DeletionResolver;
 import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.RepositoryRemedy;
@@ -129,17 +130,16 @@ public final class RepositoryQueryOptions {
   public int askAboutKeys(
       RecoveryTarget target, List<ByteString> keys, List<ByteString> prefixes, KeysQuery question)
       throws IOException {
-    Optional<DeletionChoice> choice = target.deletion();
+    Optional<DeletionChoice> choice = DeletionChoice.of(target);
     Query atPoint = chosen -> question.answer(chosen.contents(), chosen.state());
     return withBackup(
         (cached, resolver) -> {
+          DeletionResolver deletions = new DeletionResolver(cached, resolver, spool());
           Optional<StateBeforeDeletion> found =
               choice.isEmpty()
                   ? Optional.empty()
-                  : resolver.orWholeCluster(
-                      () ->
-                          resolver.beforeDeletion(
-                              DeletedSelection.of(keys, prefixes, choice.get()), spool()));
+                  : deletions.orWholeCluster(
+                      () -> deletions.find(DeletedSelection.of(keys, prefixes, choice.get())));
           if (found.isEmpty()) {
             return answer(cached, resolver, target, atPoint, /* namesOthers= */ false);
           }

@@ -8,6 +8,7 @@ import io.lodestone.console.text.Formats;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.deletions.Deletion;
+import io.lodestone.repository.deletions.DeletionChoice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -46,7 +47,7 @@ record RestorePoint(Moment moment, boolean undoesDeletion, List<String> warnings
           Moment.toRestore(cluster, parameters, before, warnings::add), true, warnings);
     }
     RecoveryTarget target = Moment.target(cluster, parameters, "at").orElse(RecoveryTarget.NEWEST);
-    if (target.deletion().isPresent()) {
+    if (DeletionChoice.of(target).isPresent()) {
       Optional<Deletion> own = selection.deletion(cluster.resolver(parameters), target);
       if (own.isPresent()) {
         return before(own.get());

@@ -18,6 +18,7 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.deletions.DeletedSelection;
 import io.lodestone.repository.deletions.Deletion;
 import io.lodestone.repository.deletions.DeletionChoice;
+import io.lodestone.repository.deletions.DeletionResolver;
 import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.PartialRestore;
@@ -71,13 +72,16 @@ final class RestorePrefixAction implements Action {
 
   private Optional<Deletion> deletion(LineageResolver resolver, RecoveryTarget target)
       throws IOException {
-    if (target.deletion().isEmpty() && !isGone(resolver.current())) {
+    if (DeletionChoice.of(target).isEmpty() && !isGone(resolver.current())) {
       return Optional.empty();
     }
     DeletedSelection deleted =
         DeletedSelection.of(
-            selection.keys(), selection.prefixes(), target.deletion().orElse(DeletionChoice.LAST));
-    Optional<StateBeforeDeletion> found = resolver.beforeDeletion(deleted, spoolDirectory);
+            selection.keys(),
+            selection.prefixes(),
+            DeletionChoice.of(target).orElse(DeletionChoice.LAST));
+    Optional<StateBeforeDeletion> found =
+        new DeletionResolver(cluster.repository(), resolver, spoolDirectory).find(deleted);
     if (found.isEmpty()) {
       return Optional.empty();
     }

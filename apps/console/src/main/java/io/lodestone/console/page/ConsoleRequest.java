@@ -11,6 +11,7 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.deletions.DeletionChoice;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class ConsoleRequest {
 
   /** Whether the parameter {@code at} asks for the point before a deletion. */
   public boolean asksForDeletion() {
-    return target().flatMap(RecoveryTarget::deletion).isPresent();
+    return target().flatMap(DeletionChoice::of).isPresent();
   }
 
   private void note(String warning) {

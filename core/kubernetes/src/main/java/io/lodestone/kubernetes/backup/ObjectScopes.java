@@ -81,6 +81,16 @@ record ObjectScopes(KeyLayout layout, StorageCodec codec) {
   }
 
   private Predicate<ByteString> keysOf(ObjectSelection objects) {
-    return key -> layout.parse(key).flatMap(objects::patternOf).isPresent();
+    // Most keys of the log are in other namespaces, which a search for the name shows quickly.
+    List<String> names =
+        objects.patterns().stream()
+            .map(pattern -> pattern.namespace().isEmpty() ? pattern.name() : pattern.namespace())
+            .distinct()
+            .toList();
+    Predicate<String> hasName =
+        names.size() == 1 ? text -> text.contains(names.get(0)) : text -> true;
+    return key ->
+        hasName.test(key.toStringUtf8())
+            && layout.parse(key).flatMap(objects::patternOf).isPresent();
   }
 }

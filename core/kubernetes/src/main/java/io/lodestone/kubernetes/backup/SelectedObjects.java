@@ -22,6 +22,7 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.deletions.DeletedSelection;
 import io.lodestone.repository.deletions.Deletion;
 import io.lodestone.repository.deletions.DeletionChoice;
+import io.lodestone.repository.deletions.DeletionResolver;
 import io.lodestone.repository.deletions.DeletionScope;
 import io.lodestone.repository.deletions.KeyGroup;
 import io.lodestone.repository.deletions.ObjectStorage;
@@ -102,20 +103,22 @@ public final class SelectedObjects implements AutoCloseable {
 
     private Optional<SelectedObjects> beforeOwnDeletion(ObjectQuery query, RecoveryTarget target)
         throws IOException {
-      if (target.deletion().isEmpty()) {
+      if (DeletionChoice.of(target).isEmpty()) {
         return Optional.empty();
       }
-      return resolver.orWholeCluster(
-          () -> {
-            try {
-              return before(query, target.deletion().get());
-            } catch (UnknownTypeException e) {
-              // The short names of a CRD are gone with it, but the cluster's own point has them.
-              try (SelectedObjects then = at(resolver.toRead(target), query)) {
-                return search(query, then, target.deletion().get(), part -> true);
-              }
-            }
-          });
+      return deletions()
+          .orWholeCluster(
+              () -> {
+                try {
+                  return before(query, DeletionChoice.of(target).get());
+                } catch (UnknownTypeException e) {
+                  // The short names of a CRD are gone with it, but the cluster's own point has
+                  // them.
+                  try (SelectedObjects then = at(resolver.toRead(target), query)) {
+                    return search(query, then, DeletionChoice.of(target).get(), part -> true);
+                  }
+                }
+              });
     }
 
     private Optional<SelectedObjects> search(
@@ -128,7 +131,7 @@ public final class SelectedObjects implements AutoCloseable {
         (isDeleted.test(part) ? deleted : present).add(scopes().scope(part));
       }
       Optional<StateBeforeDeletion> found =
-          resolver.beforeDeletion(new DeletedSelection(deleted, present, choice), spool);
+          deletions().find(new DeletedSelection(deleted, present, choice));
       if (found.isEmpty()) {
         return Optional.empty();
       }
@@ -202,6 +205,10 @@ public final class SelectedObjects implements AutoCloseable {
         cluster.close();
         throw e;
       }
+    }
+
+    private DeletionResolver deletions() {
+      return new DeletionResolver(repository, resolver, spool);
     }
 
     private ObjectScopes scopes() {

@@ -1,5 +1,7 @@
 package io.lodestone.repository.deletions;
 
+import io.lodestone.repository.RecoveryTarget;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -14,6 +16,14 @@ public record DeletionChoice(boolean prefersLarge, OptionalLong afterRevision, l
       new DeletionChoice(false, OptionalLong.empty(), Long.MAX_VALUE);
   public static final DeletionChoice LAST_LARGE =
       new DeletionChoice(true, OptionalLong.empty(), Long.MAX_VALUE);
+
+  /** The deletion that a point means; empty if it is another kind of point. */
+  public static Optional<DeletionChoice> of(RecoveryTarget point) {
+    return point
+        .before()
+        .filter(incident -> incident != RecoveryTarget.Incident.LOSS)
+        .map(incident -> incident == RecoveryTarget.Incident.DELETION ? LAST : LAST_LARGE);
+  }
 
   /** The deletion with this {@link Deletion#before}, as a list of recent ones has shown it. */
   public static DeletionChoice after(long revision) {

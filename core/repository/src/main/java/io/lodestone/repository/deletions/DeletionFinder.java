@@ -34,9 +34,6 @@ public final class DeletionFinder {
   private static final long FIRST_WINDOW = 20_000;
   private static final int WINDOW_GROWTH = 16;
 
-  /** A window that would cover this share of the log covers all of it. */
-  private static final int WHOLE_FROM_FRACTION = 4;
-
   private static final long LARGE = DeletionRule.DEFAULT.atLeast();
 
   private final Repository repository;
@@ -101,14 +98,24 @@ public final class DeletionFinder {
   private Optional<Deletion> searchBack(DeletionScope scope, long last, Search search)
       throws IOException, InterruptedException {
     long earliest = earliest(last);
-    for (long size = FIRST_WINDOW; ; size *= WINDOW_GROWTH) {
-      boolean isWhole = size * WHOLE_FROM_FRACTION >= last - earliest;
+    for (long size = FIRST_WINDOW; ; size = nextWindow(size, last)) {
+      boolean isWhole = 2 * size >= last - earliest;
       long after = isWhole ? earliest : capturedUpTo(last - size);
       Optional<Deletion> found = search(scope, after, last, search, isWhole);
       if (found.isPresent() || isWhole) {
         return found;
       }
     }
+  }
+
+  /** Goes back to a base if one is near, so that a day's changes are read once. */
+  private long nextWindow(long size, long last) {
+    long grown = size * WINDOW_GROWTH;
+    return index.recoverable().stream()
+        .mapToLong(range -> last - range.base().state().revision())
+        .filter(distance -> distance >= 2 * size && distance <= grown * WINDOW_GROWTH / 4)
+        .min()
+        .orElse(grown);
   }
 
   private Optional<Deletion> search(

@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /**
  * Selected keys, each in its last state before its own deletion. That is the state at the revision
- * before the first of them, with later versions of the keys that changed after it. Get one from
- * {@code LineageResolver.beforeDeletion}. Confined to one thread.
+ * before the first of them, with later versions of the keys that changed after it. Get one from a
+ * {@link DeletionResolver}. Confined to one thread.
  */
 public final class StateBeforeDeletion implements AutoCloseable {
   private final BackupContents contents;
@@ -33,7 +33,7 @@ public final class StateBeforeDeletion implements AutoCloseable {
   }
 
   /** Returns empty if the lineage has no deletion of any of the keys. */
-  public static Optional<StateBeforeDeletion> find(
+  static Optional<StateBeforeDeletion> find(
       Repository repository, Lineage lineage, DeletedSelection selection, Path spool)
       throws IOException, InterruptedException {
     StateBeforeDeletion state = new StateBeforeDeletion(repository.contents(lineage, spool), spool);

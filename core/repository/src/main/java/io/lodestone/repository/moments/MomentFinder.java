@@ -7,16 +7,13 @@ import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
-import io.lodestone.repository.deletions.DeletedSelection;
 import io.lodestone.repository.deletions.DeletionHistory;
 import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
-import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.Origins;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,19 +104,6 @@ public final class MomentFinder {
     return new MassDeletions(List.of(), List.of());
   }
 
-  /** Searches the current lineage for a deletion of some keys, and then its predecessors. */
-  public Optional<StateBeforeDeletion> beforeDeletion(DeletedSelection selection, Path spool)
-      throws IOException, InterruptedException {
-    for (Lineage lineage : ancestry()) {
-      Optional<StateBeforeDeletion> found =
-          StateBeforeDeletion.find(repository, lineage, selection, spool);
-      if (found.isPresent()) {
-        return found;
-      }
-    }
-    return Optional.empty();
-  }
-
   /** A mark may be set long after its revision. Its own time stands in if the log is damaged. */
   private Instant timeOf(Lineage lineage, Mark mark) throws IOException {
     try {
@@ -144,7 +128,7 @@ public final class MomentFinder {
   }
 
   /** The lineages that were in use, the latest first. For a clone, those of its source follow. */
-  private Set<Lineage> ancestry() throws IOException {
+  public Set<Lineage> ancestry() throws IOException {
     Set<Lineage> lineages = new LinkedHashSet<>(List.of(current));
     lineages.addAll(Lists.reverse(repository.successions().before(current)));
     lineages.addAll(origins.predecessors(current));
