@@ -1,12 +1,8 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;
-import io.lodestone.repository.format.LogState;
-import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.lineage.ClusterHistory;
@@ -90,12 +86,7 @@ final class WriterOpener {
    */
   private static boolean canContinue(EntryLog log, Lineage lineage, long last) throws IOException {
     try {
-      OpenedObject<EntryHeader> end = log.read(last);
-      log.requireExtensible(end);
-      LogState state = end.header().state();
-      if (state.hasBase() && end.header().kind() != EntryHeader.Kind.EXPIRED) {
-        requireVouchedBase(log, state.baseSeq());
-      }
+      ResumePositionFinder.requireVouched(log, last);
       ResumePosition unused = ResumePositionFinder.read(log, lineage, last);
       return true;
     } catch (UnauthenticatedException e) {
@@ -105,15 +96,6 @@ final class WriterOpener {
           .log(
               "the backup so far is unencrypted or forged; starting a new lineage with a new base");
       return false;
-    }
-  }
-
-  private static void requireVouchedBase(EntryLog log, long seq) throws IOException {
-    try {
-      OpenedObject<EntryHeader> unused = log.read(seq);
-    } catch (LodestoneException e) {
-      // A damaged base does not stop the log: the agent's audit replaces it.
-      Damage unused = Damage.orRethrow(e);
     }
   }
 

@@ -1,12 +1,14 @@
 package io.lodestone.repository.lineage;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.Succession.Position;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.lineage.SharedHistory.Match;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.LineageOrigin;
@@ -16,6 +18,7 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.write.ResumePositionFinder;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Instant;
@@ -299,7 +302,23 @@ public final class OriginFinder {
       return false;
     }
     Match match = shared.upTo(overlap(replaced), replaced.index());
-    return match == Match.SAME || (match == Match.UNKNOWN && isAfterDamage());
+    return match == Match.SAME
+        || (match == Match.UNKNOWN && (isAfterDamage() || wasLeftUnauthenticated(replaced)));
+  }
+
+  /** Whether the agent has left that timeline because the keyset does not vouch for it. */
+  private boolean wasLeftUnauthenticated(Candidate before) throws IOException {
+    if (!before.lineage().nextTimeline().equals(lineage)
+        || base.base().orElseThrow().reason() == Reason.DIVERGED) {
+      return false;
+    }
+    try {
+      ResumePositionFinder.requireVouched(origins.log(before.lineage()), before.index().lastSeq());
+      return false;
+    } catch (LodestoneException e) {
+      SharedHistory.requireReachable(e);
+      return e instanceof UnauthenticatedException;
+    }
   }
 
   /** Whether the agent has left the timeline before this one because it was damaged. */
