@@ -159,6 +159,11 @@ final class DeletionsInBrowserTest {
         opensEveryLink(visitor, RESTORE, "namespace shop, ");
         visitor.open(RESTORE).sees("namespace shop, ").inspect("restore-deletions");
 
+        visitor
+            .open(OVERVIEW + "/changes?prefix=/registry/namespaces/shop&at=" + terminating)
+            .follow("Bring back the state before this…")
+            .sees("before the deletion of namespace shop", "secrets/db");
+
         preview(visitor.open("/"), "namespace shop")
             .sees("before the deletion of namespace shop")
             .inspect("preview-namespace")
@@ -195,6 +200,17 @@ final class DeletionsInBrowserTest {
             .follow("Bring this back…")
             .press("Bring back")
             .sees("Not everything is back.", "was already being deleted at this point");
+      }
+
+      kubernetes.kubectl("delete", "configmap", "single");
+      stage.awaitBackup("backups", etcd.connection().revision());
+      stage.settings(SETTINGS, endpoint);
+      try (Visitor visitor = chromium.visit(stage.newLink(stage.console()))) {
+        visitor
+            .open(RESTORE)
+            .follow("Show the command…")
+            .sees("The console needs a kubeconfig", "configmaps/single -n default")
+            .seesNo("has a kubeconfig");
       }
     }
   }
