@@ -28,10 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Replaces the members of a cluster of stock etcd while a client writes. Except for the abort, the
- * cluster has mutual TLS and a root password.
- */
+/** Replaces the members of a cluster of stock etcd, with and without mutual TLS and a password. */
 @Tag("slow")
 @Tag("ci")
 final class MemberReplacementTest {
@@ -91,22 +88,20 @@ final class MemberReplacementTest {
   @MethodSource("successiveReleases")
   void threeMembersOfOneReleaseAreReplacedByThreeOfTheNext(String from, String to)
       throws Exception {
+    // This has no password, since a learner of 3.5 refuses the tokens that members of 3.4 issue.
     // Unlike of, find ignores LODESTONE_ETCD, which would make a pair skip a minor release.
     EtcdRelease oldRelease = EtcdRelease.find(from).orElseThrow();
     EtcdRelease newRelease = EtcdRelease.find(to).orElseThrow();
-    try (EtcdCluster source =
-            secured.startWithPassword(
-                EtcdCluster.of(oldRelease, folder.resolve("old")).members(3));
-        JoiningMembers joining =
-            new JoiningMembers(newRelease, 3, folder.resolve("new"), secured.flags());
-        EtcdConnection old = connect(source.endpoints());
+    try (EtcdCluster source = EtcdCluster.of(oldRelease, folder.resolve("old")).members(3).start();
+        JoiningMembers joining = new JoiningMembers(newRelease, 3, folder.resolve("new"));
+        EtcdConnection old = Move.connect(source.endpoints());
         EtcdConnection all =
-            connect(
+            Move.connect(
                 Stream.concat(source.endpoints().stream(), joining.endpoints().stream()).toList());
-        EtcdConnection fresh = connect(joining.endpoints());
+        EtcdConnection fresh = Move.connect(joining.endpoints());
         Acknowledged writer = Acknowledged.start(all)) {
       long clusterId = old.clusterId();
-      Migration migration = migration(source, joining).cutoverWhenSteady().build();
+      Migration migration = plainMigration(source, joining).cutoverWhenSteady().build();
       assertThat(migration.plan())
           .filteredOn(check -> check.verdict() != PreflightCheck.Verdict.FINE)
           .hasSize(from.equals("3.4") ? 1 : 0)
