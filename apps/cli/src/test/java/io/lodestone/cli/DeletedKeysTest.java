@@ -154,6 +154,40 @@ final class DeletedKeysTest {
   }
 
   @Test
+  void findsDeletionFromBeforeTheAgentsFirstBase() {
+    fill("/apisix/", 5);
+    Map<String, String> expected = read("/apisix/");
+    expected.keySet().forEach(this::delete);
+    String late =
+        " --repository " + folder.resolve("late") + " --endpoints " + etcd.endpoints().get(0);
+    Cli.run(Cli.words("backup snapshot" + late)).succeeded();
+
+    Cli.run(Cli.words("restore keys --prefix /apisix/" + late)).succeeded();
+
+    assertThat(read("/apisix/")).isEqualTo(expected);
+  }
+
+  @Test
+  void saysHowFarBehindEachAnswerIs() {
+    put("/a", 0);
+    agent.catchUp();
+
+    for (String query : List.of("get /a", "history /a", "export", "diff --from 1")) {
+      assertThat(Cli.run(Cli.words("backup " + query, "--repository", repository())).err())
+          .as(query)
+          .containsOnlyOnce("the backup ends at revision 2, 2");
+    }
+  }
+
+  @Test
+  void leadsFromWrongGuessesToTheRightCommand() {
+    assertThat(Cli.run("restore", "ns/shop").err()).contains("lodestone restore objects");
+    assertThat(Cli.run("undelete", "ns/shop").err()).contains("lodestone restore --help");
+    assertThat(Cli.run(arguments("/a", "--at", "before it broke")).err())
+        .contains("'before the last deletion'");
+  }
+
+  @Test
   void failsForKeyThatNeverExisted() {
     put("/a", 0);
     agent.catchUp();

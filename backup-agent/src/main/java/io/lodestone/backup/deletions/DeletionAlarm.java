@@ -188,7 +188,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
 
   private Optional<Deletion> findStart(Found found) {
     try {
-      return new DeletionFinder(repository, found.lineage(), spool)
+      return DeletionFinder.withoutReadAhead(repository, found.lineage(), spool)
           .startOf(found.deletion(), policy.rule());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

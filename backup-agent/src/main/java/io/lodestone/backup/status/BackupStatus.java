@@ -18,6 +18,7 @@ import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.Succession;
+import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -295,8 +296,8 @@ public record BackupStatus(
       throws IOException {
     List<Remark> warnings = new ArrayList<>();
     List<Mark> marks = repository.marks(lineage);
-    Map<Long, String> deleted =
-        marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();
+    Map<Long, DeletionIncident> deleted =
+        marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).byRevision();
     for (Mark mark : marks) {
       mark.until()
           .filter(now::isBefore)
@@ -305,11 +306,15 @@ public record BackupStatus(
     return warnings;
   }
 
-  private static Remark deletion(Mark mark, Instant until, Map<Long, String> deleted) {
+  private static Remark deletion(Mark mark, Instant until, Map<Long, DeletionIncident> deleted) {
+    Optional<DeletionIncident> report = Optional.ofNullable(deleted.get(mark.revision()));
     return remark(
         "many keys were deleted at "
-            + mark.markedAt().truncatedTo(ChronoUnit.SECONDS)
-            + (deleted.containsKey(mark.revision()) ? ": " + deleted.get(mark.revision()) : ""),
+            + report
+                .map(DeletionIncident::at)
+                .orElse(mark.markedAt())
+                .truncatedTo(ChronoUnit.SECONDS)
+            + report.map(known -> ": " + known.description()).orElse(""),
         "revision "
             + mark.revision()
             + " has them, and is kept until "

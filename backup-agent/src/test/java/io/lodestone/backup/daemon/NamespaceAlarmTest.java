@@ -57,7 +57,7 @@ final class NamespaceAlarmTest {
 
         kubernetes.kubectl("delete", "namespace", "ci1");
         kubernetes.kubectl("delete", "namespace", "shop");
-        await().atMost(Duration.ofMinutes(1)).until(() -> !reports.descriptions().isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> !reports.byRevision().isEmpty());
         createNamespace(kubernetes, "ci2", 25);
         long beforeLast = cluster.revision();
         kubernetes.kubectl("delete", "namespace", "ci2");

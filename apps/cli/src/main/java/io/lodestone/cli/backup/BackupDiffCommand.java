@@ -132,7 +132,10 @@ public final class BackupDiffCommand implements Callable<Integer> {
           command.commandLine(), "a diff needs --from REV|TIME, or --to-snapshot FILE");
     }
     Comparison comparison = ofObjects ? this::showObjects : this::showKeys;
-    return query.ask(PointInTime.target(from), first -> compare(first, comparison));
+    RepositoryQueryOptions.Query question = first -> compare(first, comparison);
+    return to.isEmpty() && toSnapshot.isEmpty()
+        ? query.askSince(PointInTime.target(from), question)
+        : query.ask(PointInTime.target(from), question);
   }
 
   /** One of the two points. */

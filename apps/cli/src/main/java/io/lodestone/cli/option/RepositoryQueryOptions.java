@@ -71,6 +71,18 @@ public final class RepositoryQueryOptions {
         (cached, resolver) -> answer(cached, resolver, target, question, /* namesOthers= */ false));
   }
 
+  /** Answers a question about the time from {@code target} to the end of the backup. */
+  public int askSince(RecoveryTarget target, Query question) throws IOException {
+    return ask(
+        target,
+        chosen -> {
+          if (isFixed(target)) {
+            warnOfLag(chosen.repository(), chosen.point().lineage(), RecoveryTarget.NEWEST);
+          }
+          return question.answer(chosen);
+        });
+  }
+
   /** Answers from the whole lineage, and names the others, which may hold earlier changes. */
   public int askAboutHistory(Query question) throws IOException {
     return withBackup(
@@ -198,9 +210,13 @@ public final class RepositoryQueryOptions {
   }
 
   /** The answer for a revision or a time does not depend on where the backup ends. */
+  private static boolean isFixed(RecoveryTarget target) {
+    return target.revision().isPresent() || target.time().isPresent();
+  }
+
   private void warnOfLag(Repository opened, Lineage chosen, RecoveryTarget target)
       throws IOException {
-    if (target.revision().isEmpty() && target.time().isEmpty()) {
+    if (!isFixed(target)) {
       opened
           .tail(chosen)
           .flatMap(tail -> tail.describeLag(Instant.now()))

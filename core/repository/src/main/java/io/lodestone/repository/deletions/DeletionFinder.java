@@ -50,9 +50,21 @@ public final class DeletionFinder {
    * @param spool the folder for temporary files
    */
   public DeletionFinder(Repository repository, Lineage lineage, Path spool) throws IOException {
+    this(repository, lineage, spool, LogWalk.OBJECTS_AHEAD);
+  }
+
+  /** A finder that holds only one part of the log at a time, as the agent's small heap requires. */
+  public static DeletionFinder withoutReadAhead(Repository repository, Lineage lineage, Path spool)
+      throws IOException {
+    return new DeletionFinder(repository, lineage, spool, 0);
+  }
+
+  private DeletionFinder(Repository repository, Lineage lineage, Path spool, int objectsAhead)
+      throws IOException {
     this.repository = repository;
     this.index = repository.source(lineage).recoveryPoints();
-    this.backup = new Backup(lineage, index, repository.contents(lineage, spool), spool);
+    this.backup =
+        new Backup(lineage, index, repository.contents(lineage, spool), spool, objectsAhead);
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Lists the mass deletions of a lineage. It applies the alarm's rule to the log, and asks the
@@ -151,11 +152,19 @@ public final class DeletionHistory {
       Optional<Deletion> start = finder.startOf(mass, rule);
       if (start.isPresent()) {
         found.putIfAbsent(
-            start.get().before(), new Found(mass.toIncident(start.get()), start.get().doubts()));
+            start.get().before(), new Found(mass.toIncident(start.get()), doubts(start.get())));
         through = mass.revision();
       }
     }
     return new Search(after, List.copyOf(found.values()), through);
+  }
+
+  private static List<String> doubts(Deletion start) {
+    String late =
+        "the deletion happened before the time that is shown, while the backup was behind";
+    return Stream.concat(
+            start.doubts().stream(), Stream.of(late).filter(any -> start.capturedLate()))
+        .toList();
   }
 
   /** Drops the ranges that a later base at or below {@code revision} makes unnecessary. */

@@ -41,16 +41,12 @@ public record DeletionReports(Repository repository, Lineage lineage) {
     return reports.values().stream().skip(Math.max(0, reports.size() - MOST_LISTED)).toList();
   }
 
-  /**
-   * Returns what was deleted after each of the last reported revisions, as far as it is recorded.
-   */
-  public Map<Long, String> descriptions() throws IOException {
+  /** Returns the last reports by their revision, without the marks that lack one. */
+  public Map<Long, DeletionIncident> byRevision() throws IOException {
     return notes().newest(INCIDENTS, DeletionIncident.class, MOST_LISTED).stream()
         .collect(
             Collectors.toMap(
-                DeletionIncident::revision,
-                DeletionIncident::description,
-                (newer, older) -> newer));
+                DeletionIncident::revision, report -> report, (newer, older) -> newer));
   }
 
   /** Returns the rule of the last agent, or else the default. */

@@ -37,10 +37,16 @@ final class DeletionWindow implements AutoCloseable {
   private final List<Burst> bursts = new ArrayList<>();
 
   /** The lineage to read, and the folder for temporary files. */
-  record Backup(Lineage lineage, RecoveryPointIndex index, BackupContents contents, Path spool) {
+  record Backup(
+      Lineage lineage,
+      RecoveryPointIndex index,
+      BackupContents contents,
+      Path spool,
+      int objectsAhead) {
     void walk(long after, long last, DeletionScope scope, LogWalk.Visitor visitor)
         throws IOException, InterruptedException {
       new LogWalk(index.covering(after), after, index, scope.storage(), visitor)
+          .readingAhead(objectsAhead)
           .through(last, scope, contents);
     }
   }

@@ -1,6 +1,7 @@
 package io.lodestone.repository.deletions;
 
 import com.google.common.collect.Comparators;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.Revision;
@@ -27,6 +28,7 @@ final class LogWalk {
   private final RecoveryPointIndex index;
   private final ObjectStorage storage;
   private final Visitor visitor;
+  private int objectsAhead = OBJECTS_AHEAD;
   private LogTime time;
 
   /** Takes the rows of a revision, and then its time. */
@@ -52,6 +54,13 @@ final class LogWalk {
     this.storage = storage;
     this.visitor = visitor;
     this.time = LogTime.of(after, first.base().state().at());
+  }
+
+  /** Sets how many parts of about 8 MiB are read ahead. */
+  @CanIgnoreReturnValue
+  LogWalk readingAhead(int objects) {
+    objectsAhead = objects;
+    return this;
   }
 
   private long revision() {
@@ -115,7 +124,7 @@ final class LogWalk {
             ? range.base().seq()
             : index.firstAbove(range, revision()).orElse(range.lastSeq() + 1);
     try (LogStream items =
-        new LogStream(index.log(), from, range.lastSeq(), Optional.empty(), true, OBJECTS_AHEAD)) {
+        new LogStream(index.log(), from, range.lastSeq(), Optional.empty(), true, objectsAhead)) {
       long open = 0;
       for (StreamItem item = items.next();
           !(item instanceof StreamItem.End) && revision() < last;

@@ -41,7 +41,7 @@ public final class MomentFinder {
     List<RecoveryMoment> moments = new ArrayList<>(losses());
     moments.addAll(massDeletions().moments());
     for (Lineage lineage : ancestry()) {
-      Map<Long, String> reported = new DeletionReports(repository, lineage).descriptions();
+      Map<Long, DeletionIncident> reported = new DeletionReports(repository, lineage).byRevision();
       for (Mark mark : repository.marks(lineage)) {
         if (moments.stream()
             .anyMatch(one -> one.lineage().equals(lineage) && one.revision() == mark.revision())) {
@@ -55,8 +55,9 @@ public final class MomentFinder {
                 timeOf(lineage, mark),
                 mark.until().isPresent()
                     ? "before "
-                        + reported.getOrDefault(
-                            mark.revision(), "a mass deletion that the agent has reported")
+                        + Optional.ofNullable(reported.get(mark.revision()))
+                            .map(DeletionIncident::description)
+                            .orElse("a mass deletion that the agent has reported")
                     : "a mark"));
       }
     }
