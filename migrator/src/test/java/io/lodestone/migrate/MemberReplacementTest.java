@@ -121,6 +121,19 @@ final class MemberReplacementTest {
   }
 
   @Test
+  void warnsOfPasswordOnEtcd34() throws Exception {
+    EtcdRelease release = EtcdRelease.of("3.4");
+    try (EtcdCluster source =
+            secured.startWithPassword(EtcdCluster.of(release, folder.resolve("old")));
+        JoiningMembers joining =
+            new JoiningMembers(release, 1, folder.resolve("new"), secured.flags())) {
+      assertThat(migration(source, joining).build().plan())
+          .extracting(PreflightCheck::detail)
+          .anyMatch(detail -> detail.contains("refuses the tokens of members of 3.4"));
+    }
+  }
+
+  @Test
   void keepsOldLeaderUntilMachinesReportNoClient() throws Exception {
     EtcdRelease release = EtcdRelease.of("3.5");
     try (EtcdCluster source =

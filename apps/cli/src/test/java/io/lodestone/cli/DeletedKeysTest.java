@@ -11,6 +11,14 @@ import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.keys.KeyRestoreRules;
+import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
@@ -163,6 +171,36 @@ final class DeletedKeysTest {
     Cli.run(Cli.words("backup snapshot" + late)).succeeded();
 
     Cli.run(Cli.words("restore keys --prefix /apisix/" + late)).succeeded();
+
+    assertThat(read("/apisix/")).isEqualTo(expected);
+  }
+
+  /** The operator chooses the point, and a Job restores it later. */
+  @Test
+  void restoresLocatedDeletionAlthoughAnotherHasFollowed() throws Exception {
+    put("/apisix/a", 0);
+    put("/apisix/b", 0);
+    put("/apisix/c", 0);
+    Map<String, String> expected = read("/apisix/");
+    delete("/apisix/a");
+    delete("/apisix/b");
+    expected.put("/apisix/c", put("/apisix/c", 0));
+    delete("/apisix/c");
+    agent.catchUp();
+    KeySelection keys = KeySelection.prefix("/apisix/");
+    BackupRepository backup = RestoreSource.repository(repository());
+    BackupPoint point =
+        backup.locateKeys(keys, KeyRestoreRules.MISSING_ONLY, RecoveryTarget.NEWEST, warning -> {});
+    fill("/apisix/", 20);
+    deletePrefix("/apisix/");
+    agent.catchUp();
+
+    Restore.from(backup)
+        .at(point.revision())
+        .keys(keys)
+        .into(ClientOptions.of(etcd.endpoints().get(0)))
+        .asLocated(RecoveryTarget.NEWEST, point.revision() + point.leftOutRevisions())
+        .run();
 
     assertThat(read("/apisix/")).isEqualTo(expected);
   }

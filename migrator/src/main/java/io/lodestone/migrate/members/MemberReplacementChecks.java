@@ -55,6 +55,7 @@ public final class MemberReplacementChecks {
       }
       List<Member> members = source.memberList();
       oldMembers(source, members);
+      passwordOnOldRelease(source).ifPresent(checks::add);
       newMembers(destination, members);
       redundancy(members.size(), options.strategy().newMembers().size()).ifPresent(checks::add);
       checks.addAll(TlsChecks.ofBothSides(options));
@@ -139,17 +140,31 @@ public final class MemberReplacementChecks {
     }
   }
 
+  private Optional<PreflightCheck> passwordOnOldRelease(EtcdConnection source) {
+    return options.source().credentials().isEmpty() || !hasMemberOf34(source)
+        ? Optional.empty()
+        : Optional.of(
+            PreflightCheck.warning(
+                    "login",
+                    "a new member of etcd 3.5 refuses the tokens of members of 3.4, so the move would stop with a learner",
+                    "give the new members etcd 3.4, or migrate to a new cluster")
+                .remediedBy(MigrationRemedy.BY_LOG));
+  }
+
+  private static boolean hasMemberOf34(EtcdConnection source) {
+    return source.endpoints().stream()
+        .anyMatch(endpoint -> EtcdVersion.of(source.status(endpoint)).minor() == 4);
+  }
+
   /** A new member tells its release only once it has joined, and by then the harm is done. */
   private static Optional<PreflightCheck> unknownRelease(EtcdConnection source) {
-    return source.endpoints().stream()
-        .filter(endpoint -> EtcdVersion.of(source.status(endpoint)).minor() == 4)
-        .findFirst()
-        .map(
-            endpoint ->
-                PreflightCheck.warning(
-                    "release",
-                    "a new member of etcd 3.6 or later crashes all members of 3.4 as soon as it starts",
-                    "check that 'etcd --version' shows 3.4 or 3.5 for each new member; for a later release, migrate to a new cluster"));
+    return !hasMemberOf34(source)
+        ? Optional.empty()
+        : Optional.of(
+            PreflightCheck.warning(
+                "release",
+                "a new member of etcd 3.6 or later crashes all members of 3.4 as soon as it starts",
+                "check that 'etcd --version' shows 3.4 or 3.5 for each new member; for a later release, migrate to a new cluster"));
   }
 
   private void newMembers(EtcdConnection destination, List<Member> members) {
