@@ -75,7 +75,9 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
     systemctl.run("start", "--", name());
     new InstalledRepair(agent.machine(), etcdUnit).requireLastCheckRan();
     boolean always = systemctl.property(etcdUnit, "Restart").equals("always");
-    write(etcdUnit + DROP_IN, dropInText(always ? "always" : "on-failure"));
+    write(
+        etcdUnit + DROP_IN,
+        dropInText(always ? "always" : "on-failure") + optionalWorkingDirectoryText());
     systemctl.reload();
   }
 
@@ -130,6 +132,29 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
         "Restart=" + restart,
         "RestartSec=5",
         "");
+  }
+
+  /**
+   * systemd starts no command of a unit whose working directory is missing, not even the check. If
+   * that directory is lost with the data, it is made optional, and a repair creates it. A relative
+   * data directory is left alone, since this copy of the setting would hide a later change of it.
+   */
+  private String optionalWorkingDirectoryText() throws IOException, InterruptedException {
+    Optional<Path> data =
+        new InstallationFinder(agent.machine())
+            .describe(Optional.of(etcdUnit))
+            .settings()
+            .get("data-dir")
+            .map(Path::of)
+            .filter(Path::isAbsolute);
+    return UnitFile.ownWorkingDirectory(agent.machine(), etcdUnit)
+        .filter(folder -> data.isPresent() && data.get().startsWith(folder))
+        .map(
+            folder ->
+                "# The check must also run if this directory is gone.\nWorkingDirectory=-"
+                    + folder.replace("%", "%%")
+                    + "\n")
+        .orElse("");
   }
 
   private void write(String name, String text) throws IOException {

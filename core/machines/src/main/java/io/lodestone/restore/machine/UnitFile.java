@@ -131,13 +131,7 @@ record UnitFile(
    * repair.
    */
   static Map<String, String> options(Machine machine, String name) throws IOException {
-    ListMultimap<String, String> settings =
-        settings(
-            machine,
-            name,
-            files(machine, name).stream()
-                .filter(path -> !path.endsWith(RepairUnit.DROP_IN))
-                .toList());
+    ListMultimap<String, String> settings = settingsWithoutRepair(machine, name);
     Map<String, String> options = new TreeMap<>(environment(machine, settings));
     options.keySet().removeIf(variable -> settings.get("ExecStart").toString().contains(variable));
     settings.asMap().forEach((option, values) -> options.put(option, String.join(" ", values)));
@@ -146,6 +140,20 @@ record UnitFile(
         .removeIf(
             option -> option.matches("ExecStart|Environment(File)?|Description|Documentation"));
     return options;
+  }
+
+  /** Returns the working directory that the unit has without automatic repair. */
+  static Optional<String> ownWorkingDirectory(Machine machine, String name) throws IOException {
+    return last(settingsWithoutRepair(machine, name), "WorkingDirectory")
+        .map(UnitFile::withoutDash);
+  }
+
+  private static ListMultimap<String, String> settingsWithoutRepair(Machine machine, String name)
+      throws IOException {
+    return settings(
+        machine,
+        name,
+        files(machine, name).stream().filter(path -> !path.endsWith(RepairUnit.DROP_IN)).toList());
   }
 
   private static Optional<String> last(ListMultimap<String, String> settings, String name) {
