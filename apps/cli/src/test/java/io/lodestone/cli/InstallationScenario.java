@@ -33,7 +33,8 @@ final class InstallationScenario implements AutoCloseable {
   interface Application extends AutoCloseable {
     Application NONE = () -> {};
 
-    default void start(KubeadmLab lab) throws Exception {}
+    /** Gets the scenario's own client of the cluster, which has root's rights. */
+    default void start(KubeadmLab lab, LabEtcdctl root) throws Exception {}
 
     void verify() throws Exception;
 
@@ -72,6 +73,7 @@ final class InstallationScenario implements AutoCloseable {
         this::repairMember,
         this::rejoinBareMachine,
         this::repairMember,
+        this::repairLostDirectory,
         this::planMigration,
         this::migrate,
         this::repairNewMember);
@@ -89,11 +91,14 @@ final class InstallationScenario implements AutoCloseable {
     lab.replaceWithLodestoneOf(first, "cp3").withAdmin();
     installer.createCluster(lab, ca);
     client.register();
-    application.start(lab);
+    if (installer.hasRootPassword()) {
+      client.enableAuthentication();
+    }
+    application.start(lab, client);
   }
 
   private void init() throws Exception {
-    String init = INIT + " --hosts admin@cp2,admin@cp3";
+    String init = withLogin(INIT + " --hosts admin@cp2,admin@cp3");
     if (installer.usesStaticPods()) {
       assertThat(first.asAdmin("! " + init + " --auto-repair")).contains("recover --rejoin");
       assertThat(first.query("find /etc -name agent.yaml -o -name 'lodestone-repair*'")).isEmpty();
@@ -104,15 +109,36 @@ final class InstallationScenario implements AutoCloseable {
     }
     assertThat(first.query("journalctl --no-pager --identifier sudo"))
         .contains("lodestone init")
-        .doesNotContain("lab-secret");
-    assertThat(first.asAdmin("sudo lodestone status")).doesNotContainIgnoringCase("warning");
+        .doesNotContain("lab-secret", LabEtcdctl.ROOT_PASSWORD);
+    assertThat(first.asAdmin("sudo lodestone status"))
+        .contains("recovery: ready")
+        .doesNotContainIgnoringCase("warning");
+  }
+
+  /** Only {@code init} is told the password. Every later command has to find it. */
+  private String withLogin(String init) throws Exception {
+    if (installer == LabInstaller.PIGSTY) {
+      // The user copies the variables of root's shell, which include the endpoints.
+      return "eval \"$(sudo bash -lc 'export -p' | grep ETCDCTL_)\"; " + init;
+    }
+    if (!installer.hasRootPassword()) {
+      return init;
+    }
+    first.write("/home/admin/password", LabEtcdctl.ROOT_PASSWORD + "\n");
+    return init + " --user root --password-file password";
   }
 
   private void recoverEarlierPoint() throws Exception {
     long point = client.put(KEY, "early");
     backUp(first, "late");
-    first.asAdmin(RECOVER + " --replace-running --at " + point);
+    assertProved(first.asAdmin(RECOVER + " --replace-running --at " + point));
     verify("early", FOUNDERS);
+  }
+
+  private static void assertProved(String report) {
+    for (String host : FOUNDERS) {
+      assertThat(report).containsPattern("(?m)^(admin@)?" + host + " +\\S+ +yes +\\d+ ");
+    }
   }
 
   private void undo() throws Exception {
@@ -128,9 +154,10 @@ final class InstallationScenario implements AutoCloseable {
         installer.usesStaticPods()
             ? "rm /etc/kubernetes/manifests/etcd.yaml; while pidof -q etcd; do sleep 1; done"
             : "systemctl stop etcd";
-    lab.machine("cp2").run(stop + "; rm -r /var/lib/etcd/*");
-    first.asAdmin(RECOVER);
+    lab.machine("cp2").run(stop + "; rm -r " + installer.dataDirectory() + "/*");
+    assertProved(first.asAdmin(RECOVER));
     verify("last", FOUNDERS);
+    lab.machine("cp3").run("systemctl is-active lodestone-agent");
   }
 
   private void rejoinBareMachine() throws Exception {
@@ -148,6 +175,18 @@ final class InstallationScenario implements AutoCloseable {
     if (!installer.usesStaticPods()) {
       List<String> before = client.voters();
       damageAndStart(lab.machine("cp3"));
+      verify("last", FOUNDERS);
+      assertThat(client.voters()).filteredOn(before::contains).hasSize(2);
+    }
+  }
+
+  /** As after a replaced disk. The unit works in this directory. */
+  private void repairLostDirectory() throws Exception {
+    if (installer == LabInstaller.PIGSTY) {
+      List<String> before = client.voters();
+      LabMachine machine = lab.machine("cp2");
+      machine.run("systemctl stop etcd; rm -r " + installer.dataDirectory());
+      start(machine);
       verify("last", FOUNDERS);
       assertThat(client.voters()).filteredOn(before::contains).hasSize(2);
     }
@@ -187,7 +226,11 @@ final class InstallationScenario implements AutoCloseable {
 
   private static void damageAndStart(LabMachine machine) throws Exception {
     machine.run(
-        "systemctl stop etcd; truncate --size 5000 $(find /var/lib -path '*/member/snap/db' ! -path '*recover*' ! -path '*events*')");
+        "systemctl stop etcd; truncate --size 5000 $(find /var/lib /data -path '*/member/snap/db' ! -path '*recover*' ! -path '*events*' 2>/dev/null)");
+    start(machine);
+  }
+
+  private static void start(LabMachine machine) throws Exception {
     // etcd refuses a change of members just after the last one. The unit then tries again.
     machine.run("systemctl start --no-block etcd");
     machine.awaitSuccess("systemctl is-active etcd");

@@ -37,6 +37,11 @@ final class InstallationsTest {
   }
 
   @Test
+  void supportsPigsty(@TempDir Path folder) throws Throwable {
+    run(LabInstaller.PIGSTY, new DatabaseUser(), folder);
+  }
+
+  @Test
   void supportsHandWrittenUnit(@TempDir Path folder) throws Throwable {
     run(LabInstaller.HAND_WRITTEN, Application.NONE, folder);
   }
@@ -55,6 +60,25 @@ final class InstallationsTest {
     }
   }
 
+  /** The user that Pigsty adds for a PostgreSQL cluster. It keeps its password and its role. */
+  static final class DatabaseUser implements Application {
+    private static final String NAME = "pg-meta";
+    private static final String PREFIX = "/pg/pg-meta/";
+
+    private Optional<LabEtcdctl> client = Optional.empty();
+
+    @Override
+    public void start(KubeadmLab lab, LabEtcdctl root) throws Exception {
+      root.addUser(NAME, PREFIX);
+      client = Optional.of(root);
+    }
+
+    @Override
+    public void verify() throws Exception {
+      client.orElseThrow().assertConfines(NAME, PREFIX);
+    }
+  }
+
   /** Keeps its data, members and processes. Only its member on cp3 is lost, with that machine. */
   static final class EventsCluster implements Application {
     private final List<LabMachine> survivors = new ArrayList<>();
@@ -62,7 +86,7 @@ final class InstallationsTest {
     private List<String> original = List.of();
 
     @Override
-    public void start(KubeadmLab lab) throws Exception {
+    public void start(KubeadmLab lab, LabEtcdctl root) throws Exception {
       LabEtcdctl events = new LabEtcdctl(lab.machine("hub"), 2383);
       events.register();
       events.put("/setting", "events");

@@ -7,15 +7,19 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.json.JsonMappers;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** A client on the lab's hub, which remembers its lease and revision. Confined to one thread. */
 @NullMarked
 final class LabEtcdctl {
+  static final String ROOT_PASSWORD = "lab-root-password";
+
   private final LabMachine hub;
   private final int port;
   private List<String> hosts = KubeadmLab.FOUNDERS;
+  private Optional<String> login = Optional.empty();
   private long revision;
   private long lease;
 
@@ -36,6 +40,35 @@ final class LabEtcdctl {
     put("/registration", "alive --lease " + Long.toHexString(lease));
   }
 
+  /** Turns authentication on, and logs in as root from now on. No certificate names a user. */
+  void enableAuthentication() throws IOException, InterruptedException {
+    String root = "root:" + ROOT_PASSWORD;
+    for (String step :
+        List.of("user add " + root, "role add root", "user grant-role root root", "auth enable")) {
+      hub.run(command(hosts, step));
+    }
+    login = Optional.of(root);
+  }
+
+  /** Adds a user who may use only this prefix. The name is also the password. */
+  void addUser(String name, String prefix) throws IOException, InterruptedException {
+    for (String step :
+        List.of(
+            "role add %1$s",
+            "role grant-permission %1$s --prefix readwrite %2$s",
+            "user add %1$s:%1$s",
+            "user grant-role %1$s %1$s")) {
+      hub.run(command(hosts, step.formatted(name, prefix)));
+    }
+  }
+
+  /** Checks that a user of {@link #addUser} can write below the prefix, and nowhere else. */
+  void assertConfines(String name, String prefix) throws IOException, InterruptedException {
+    String put = commandWithoutLogin(hosts, "--user " + name + ":" + name + " put ");
+    assertThat(hub.query(put + prefix + "leader " + name)).endsWith("OK");
+    assertThat(hub.query("! " + put + "/outside " + name)).contains("permission denied");
+  }
+
   /** Returns the revision, which must be above all that this client has seen. */
   @CanIgnoreReturnValue
   long put(String key, String value) throws IOException, InterruptedException {
@@ -45,7 +78,10 @@ final class LabEtcdctl {
     return revision;
   }
 
-  /** Checks that each host serves this value, the registration and a new write. */
+  /**
+   * Checks that each host serves this value, the registration and a new write, and that a password
+   * is still needed if there was one.
+   */
   void assertServes(String key, String value) throws IOException, InterruptedException {
     hub.awaitSuccess(command(hosts, "endpoint health"));
     long written = put("/probe", "written");
@@ -55,6 +91,10 @@ final class LabEtcdctl {
     }
     assertThat(call(hosts, "lease timetolive --keys " + Long.toHexString(lease)).required("keys"))
         .hasSize(1);
+    if (login.isPresent()) {
+      assertThat(hub.query("! " + commandWithoutLogin(hosts, "get " + key)))
+          .contains("permission denied");
+    }
   }
 
   /** Returns the members' ids. Fails if one is a learner. */
@@ -76,6 +116,11 @@ final class LabEtcdctl {
   }
 
   private String command(List<String> at, String arguments) {
+    return commandWithoutLogin(
+        at, login.map(user -> "--user " + user + " ").orElse("") + arguments);
+  }
+
+  private String commandWithoutLogin(List<String> at, String arguments) {
     return "/usr/lib/lab/etcd/etcdctl --cacert ca.crt --cert app.crt --key app.key --dial-timeout 20s --command-timeout 30s --endpoints "
         + at.stream().map(host -> "https://" + host + ":" + port).collect(Collectors.joining(","))
         + " "

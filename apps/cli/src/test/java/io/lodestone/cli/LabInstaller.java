@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
 enum LabInstaller {
   KUBESPRAY("kubespray"),
   AUTOBASE("autobase"),
+  PIGSTY("pigsty"),
   HAND_WRITTEN("hand-written"),
   EXTERNAL_ETCD("external-etcd");
 
@@ -34,10 +35,24 @@ enum LabInstaller {
     return this == EXTERNAL_ETCD;
   }
 
-  /** Gives a fresh machine the programs, but no user, unit or settings for etcd. */
+  /**
+   * Whether root has a password. Patroni talks to etcd's HTTP gateway, which then refuses a client
+   * certificate with a common name, so autobase's cluster stays without one.
+   */
+  boolean hasRootPassword() {
+    return this == KUBESPRAY || this == PIGSTY;
+  }
+
+  String dataDirectory() {
+    return this == PIGSTY ? "/data/etcd" : "/var/lib/etcd";
+  }
+
+  /** Gives a fresh machine what packages would, but no unit or settings for etcd. */
   void installPrograms(LabMachine machine) throws IOException, InterruptedException {
     if (usesStaticPods()) {
       machine.run("/usr/lib/lab/files/install-node " + numberOf(machine) + " >/dev/null");
+    } else if (this == PIGSTY) {
+      machine.run("install /usr/lib/lab/etcd/etcd /usr/bin; useradd --system etcd");
     } else {
       installEtcd(machine);
     }
@@ -61,6 +76,7 @@ enum LabInstaller {
       for (Map.Entry<String, Path> file : files.entrySet()) {
         machine.write("/run/pki/" + file.getKey(), Files.readString(file.getValue()));
       }
+      machine.write("/run/pki/password", LabEtcdctl.ROOT_PASSWORD + "\n");
       machine.run(
           "cd /run/pki; /usr/lib/lab/files/install-%s %s >/dev/null; rm -r /run/pki"
               .formatted(layout, numberOf(machine)));
@@ -70,6 +86,7 @@ enum LabInstaller {
   private List<String> commonNames() {
     return switch (this) {
       case KUBESPRAY -> KubeadmLab.FOUNDERS.stream().map(host -> "etcd-member-" + host).toList();
+      case PIGSTY -> List.of("etcd-1", "etcd-2", "etcd-3");
       case AUTOBASE, HAND_WRITTEN -> List.of("server");
       case EXTERNAL_ETCD -> List.of();
     };

@@ -23,7 +23,7 @@ final class LabPatroni implements InstallationScenario.Application {
   }
 
   @Override
-  public void start(KubeadmLab lab) throws IOException {
+  public void start(KubeadmLab lab, LabEtcdctl root) throws IOException {
     LabMachine hub = lab.machine("hub");
     process =
         Optional.of(
