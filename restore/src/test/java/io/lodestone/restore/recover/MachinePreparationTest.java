@@ -161,6 +161,9 @@ final class MachinePreparationTest {
     survey();
     member.putFilesBack(folder.resolve("saved"));
     keep(UNIT + ".d/lodestone-repair.conf", "");
+    assertThat(survey().with(RecoveryOverview.Remaining.START).missingFiles()).isEmpty();
+    assertThat(survey().warnings()).anyMatch(text -> text.contains("repair does not come back"));
+    host.write("/etc/lodestone/agent.yaml", "clusters: {default: {repository: /backups}}");
     assertThat(survey().with(RecoveryOverview.Remaining.START).missingFiles())
         .containsExactly(repair);
 
