@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.StoreException;
@@ -409,7 +410,7 @@ final class ClustersInBrowserTest {
             .seesNo("Cut over…");
 
         Migration migration = Migration.builder(options).build();
-        runUntilClosed(stage, migration::run, migration::stop);
+        Future<?> running = runUntilClosed(stage, migration::run, migration::stop);
         visitor
             .sees("0 revisions", "Cut over…")
             .inspect("migration")
@@ -433,6 +434,8 @@ final class ClustersInBrowserTest {
         stage.client(to).put("moved", "after");
         visitor.follow("Roll back…").confirm("Roll back").follow("Continue").sees("rolled back");
         assertThat(source.get("moved")).contains("after");
+        // The run ends by itself once the clients have had their time to return.
+        assertThat(running).succeedsWithin(Stage.PATIENCE);
       }
     }
   }
@@ -542,7 +545,8 @@ final class ClustersInBrowserTest {
     void run() throws IOException, InterruptedException;
   }
 
-  private static void runUntilClosed(Stage stage, Work work, Runnable stop) {
+  @CanIgnoreReturnValue
+  private static Future<?> runUntilClosed(Stage stage, Work work, Runnable stop) {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     Future<?> running =
         thread.submit(
@@ -556,5 +560,6 @@ final class ClustersInBrowserTest {
           stop.run();
           assertThat(running).succeedsWithin(Stage.PATIENCE);
         });
+    return running;
   }
 }

@@ -23,6 +23,8 @@ final class BucketOwner implements AutoCloseable {
       new ObjectStoreCredentials("lodestone", "lodestone-secret");
 
   private final String options;
+  private static final Path GUIDE = Path.of("../docs/guides/storage.md");
+
   private final S3Client s3;
 
   BucketOwner(String endpoint, Path caFile) {
@@ -70,8 +72,20 @@ final class BucketOwner implements AutoCloseable {
 
   /** Grants a user the policy that the storage guide gives for an agent. */
   void grantLeastPermissions(String bucket, String user) throws IOException {
+    grant(bucket, user, Files.readString(GUIDE));
+  }
+
+  /** Grants that policy without the permissions that only the bucket check needs. */
+  void grantObjectPermissions(String bucket, String user) throws IOException {
+    grant(
+        bucket,
+        user,
+        Files.readString(GUIDE).replaceAll(", \"s3:\\w*(Version|Lock|Retention)\\w*\"", ""));
+  }
+
+  private void grant(String bucket, String user, String guide) {
     String policy =
-        Files.readString(Path.of("../docs/guides/storage.md"))
+        guide
             .split("```json", 2)[1]
             .split("```", 2)[0]
             .replace(":::backups", ":::" + bucket)

@@ -68,6 +68,7 @@ final class CephTest extends VersionedBucketSuite {
   void namesWhatLeastPermissionsCannotCheck() throws Exception {
     String bucket = owner.createLockedBucket();
     try (ObjectStore store = openAsAgent(bucket, versionedOptions())) {
+      owner.grantObjectPermissions(bucket, "agent");
       BucketReport report = store.checkBucket().orElseThrow();
 
       assertThat(report.faults()).isEmpty();
