@@ -39,7 +39,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,7 +52,17 @@ final class FileKeeperTest {
   private static final String UNIT = "/etc/systemd/system/etcd.service";
   private static final String CA = "/etc/kubernetes/pki/ca.key";
 
-  @TempDir Path folder;
+  @TempDir(factory = BelowTmp.class)
+  Path folder;
+
+  /** Other users cannot enter the temporary directory that {@code ./check} gives the tests. */
+  static final class BelowTmp implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+        throws IOException {
+      return Files.createTempDirectory(Path.of("/tmp"), "kept-files");
+    }
+  }
 
   private Instant now = Instant.parse("2026-03-02T06:00:00Z");
 
