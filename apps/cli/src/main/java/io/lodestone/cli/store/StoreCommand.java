@@ -77,7 +77,9 @@ public final class StoreCommand implements Callable<Integer> {
     StoreLogging.use(config.log());
     Thread starter = Thread.currentThread();
     program.shutdown().onStop(starter::interrupt);
-    try (StoreServer server = StoreServer.start(config)) {
+    try (StoreServer server = StoreServer.start(config);
+        HeapSizer sizer = new HeapSizer()) {
+      sizer.start();
       if (warmUp) {
         server.warmUp();
       }
