@@ -63,6 +63,15 @@ final class Members implements AutoCloseable, Match.Side {
     return all.stream().map(Contender::pid).toList();
   }
 
+  /** The resident memory of all, with shared pages counted once. */
+  long proportionalMib() throws IOException {
+    long mib = 0;
+    for (long pid : pids()) {
+      mib += ProcessFootprint.proportionalMib(pid);
+    }
+    return mib;
+  }
+
   /** The port of each of {@link #connections}. */
   List<Integer> ports(int clients) {
     return IntStream.range(0, connections(clients).size())

@@ -76,11 +76,8 @@ final class NewClusterRound {
     }
     long peakBytes = members.pids().stream().mapToLong(MeasuredProcess::highWaterMark).sum();
     figures.put("peak memory of all three, MiB", (double) (peakBytes >> 20));
-    long proportionalMib = 0;
-    for (long pid : members.pids()) {
-      proportionalMib += ProcessFootprint.proportionalMib(pid);
-    }
-    figures.put("memory at the end, shared pages counted once, MiB", (double) proportionalMib);
+    figures.put(
+        "memory at the end, shared pages counted once, MiB", (double) members.proportionalMib());
   }
 
   private LeanPuts puts(Contender member, int clients) {

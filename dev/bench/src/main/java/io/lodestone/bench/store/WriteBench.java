@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,17 +20,25 @@ import java.util.function.Supplier;
  * three, fsync on. Each part starts with empty data directories.
  *
  * <p>Arguments: the folder to work in, the number of members, a divisor of times (default 1), and
- * which of {@code young}, {@code puts}, {@code long}, {@code compacted}, {@code kubernetes} to
- * measure (default all).
+ * which of {@code young}, {@code warm}, {@code puts}, {@code long}, {@code compacted}, {@code
+ * kubernetes} to measure (default all).
  */
 public final class WriteBench {
   private static final int KEYS = 100_000;
   private static final int LONG_VALUES = 10_000;
+  private static final int FEW_KEYS = 10_000;
   private static final int CLIENTS = 64;
+  private static final int CONNECTIONS = 8;
+
+  /** So few that the log has many entries, and enough that most entries have several puts. */
+  private static final int WARMING_CLIENTS = 8;
+
   private static final int FIRST_PUTS = 5_000;
   private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
 
   private static final Duration IDLE = Duration.ofSeconds(10);
+
+  private static final Duration AFTER_LOAD = Duration.ofSeconds(40);
 
   /** How long one member is loaded before it counts as warm. */
   private static final Duration WARM_UP = Duration.ofSeconds(40);
@@ -47,7 +57,7 @@ public final class WriteBench {
   /** Measures two running clusters. */
   @FunctionalInterface
   private interface Part {
-    void run(Match<Members> match) throws InterruptedException;
+    void run(Match<Members> match) throws IOException, InterruptedException;
   }
 
   private WriteBench(Path home, Path folder, int members, int divisor) {
@@ -65,7 +75,7 @@ public final class WriteBench {
     List<String> wanted =
         arguments.length > 3
             ? List.of(arguments).subList(3, arguments.length)
-            : List.of("young", "puts", "long", "compacted", "kubernetes");
+            : List.of("young", "warm", "puts", "long", "compacted", "kubernetes");
     new WriteBench(home, folder, members, divisor).run(wanted);
   }
 
@@ -74,6 +84,7 @@ public final class WriteBench {
     for (String part : wanted) {
       switch (part) {
         case "young" -> young();
+        case "warm" -> onBoth(this::warm);
         case "puts" -> onBoth(this::puts);
         case "long" -> onBoth(this::longValues);
         case "compacted" -> onBoth(this::compacted);
@@ -139,6 +150,32 @@ public final class WriteBench {
 
   private static LeanPuts lean(Members cluster, int clients, Supplier<byte[]> requests) {
     return new LeanPuts(cluster.ports(clients), clients, requests);
+  }
+
+  /** Puts at the leader once all their code is compiled, and the memory that stays afterwards. */
+  private void warm(Match<Members> match) throws IOException, InterruptedException {
+    List<Integer> crowds = List.of(1, members == 1 ? 100 : CLIENTS, 1000);
+    Supplier<byte[]> requests = new BenchRequests(FEW_KEYS).puts();
+    warmUp(match, side -> atLeader(side, WARMING_CLIENTS, requests));
+    for (int clients : crowds) {
+      Function<Members, Load> loads = side -> atLeader(side, clients, requests);
+      Rate unused = loads.apply(match.ours()).run(Duration.ZERO, match.window().multipliedBy(2));
+      report(match.play(clients + " lean clients at the leader: put", loads));
+    }
+    TimeUnit.MILLISECONDS.sleep(AFTER_LOAD.toMillis());
+    out.printf(
+        Locale.ROOT,
+        "%d s later, with shared pages counted once: ours %d MiB, etcd %d MiB%n",
+        AFTER_LOAD.toSeconds(),
+        match.ours().proportionalMib(),
+        match.theirs().proportionalMib());
+  }
+
+  /** {@link #onBoth} has made the first member the leader. */
+  private static LeanPuts atLeader(Members cluster, int clients, Supplier<byte[]> requests) {
+    int port = cluster.ports(1).get(0);
+    return new LeanPuts(
+        Collections.nCopies(Math.min(clients, CONNECTIONS), port), clients, requests);
   }
 
   private void puts(Match<Members> match) throws InterruptedException {
