@@ -31,6 +31,7 @@ final class ReportText {
           "seen",
           "finding",
           "found",
+          "keep",
           "problem",
           "text",
           "note",

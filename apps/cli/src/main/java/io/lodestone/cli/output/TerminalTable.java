@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 
 /**
  * Lays out a table for a terminal. A table that is too wide has its sentences wrapped; if that is
- * not enough, each row becomes a block with one line for each cell. No cell is ever cut. Immutable.
+ * not enough, the last cell of each row moves below it, or else each row becomes a block with one
+ * line for each cell. No cell is ever cut. Immutable.
  */
 final class TerminalTable {
   private static final String GAP = "  ";
@@ -38,6 +39,11 @@ final class TerminalTable {
       return Math.max(label.length(), cells.stream().mapToInt(String::length).max().orElse(0));
     }
 
+    /** Wraps a line that ends with a cell of this column, if the cell is a sentence. */
+    String wrapped(String line, int width) {
+      return kind == Kind.PROSE || kind == Kind.NOTE ? TerminalText.wrap(line, width) : line;
+    }
+
     int narrowest() {
       if (kind != Kind.PROSE) {
         return width();
@@ -57,9 +63,14 @@ final class TerminalTable {
   private final int rows;
 
   TerminalTable(List<Column> columns) {
-    this.all = List.copyOf(columns);
-    this.columns = columns.stream().filter(column -> column.kind() != Kind.NOTE).toList();
-    this.rows = columns.isEmpty() ? 0 : columns.get(0).cells().size();
+    this(columns, columns.stream().filter(column -> column.kind() != Kind.NOTE).toList());
+  }
+
+  /** Those of {@code all} that are not among {@code columns} are printed below each row. */
+  private TerminalTable(List<Column> all, List<Column> columns) {
+    this.all = List.copyOf(all);
+    this.columns = columns;
+    this.rows = all.isEmpty() ? 0 : all.get(0).cells().size();
   }
 
   /** Returns a line for each column, with its label and its cell of this row. */
@@ -69,20 +80,33 @@ final class TerminalTable {
     for (Column column : columns) {
       String line =
           indent + column.label() + padding(column.label(), labels) + GAP + column.cells().get(row);
-      boolean isSentence = column.kind() == Kind.PROSE || column.kind() == Kind.NOTE;
-      text.append(isSentence ? TerminalText.wrap(line, width) : line).append('\n');
+      text.append(column.wrapped(line, width)).append('\n');
     }
     return text.toString();
   }
 
   String fittedTo(int width) {
+    if (columns.size() <= 1 || fits(width)) {
+      return table(width);
+    }
+    TerminalTable narrower = new TerminalTable(all, columns.subList(0, columns.size() - 1));
+    return narrower.columns.size() > 1 && narrower.fits(width)
+        ? narrower.table(width)
+        : blocks(width);
+  }
+
+  private boolean fits(int width) {
+    return columns.stream().mapToInt(Column::narrowest).sum() + gaps() <= width;
+  }
+
+  private int gaps() {
+    return GAP.length() * (columns.size() - 1);
+  }
+
+  private String table(int width) {
     int[] widths = columns.stream().mapToInt(Column::width).toArray();
     int[] narrowest = columns.stream().mapToInt(Column::narrowest).toArray();
-    int gaps = GAP.length() * (columns.size() - 1);
-    if (columns.size() > 1 && Arrays.stream(narrowest).sum() + gaps > width) {
-      return blocks(width);
-    }
-    int excess = Arrays.stream(widths).sum() + gaps - width;
+    int excess = Arrays.stream(widths).sum() + gaps() - width;
     for (int i = widths.length - 1; i >= 0 && excess > 0; i--) {
       int given = Math.min(excess, widths[i] - narrowest[i]);
       widths[i] -= given;
@@ -92,14 +116,15 @@ final class TerminalTable {
   }
 
   private String table(int[] widths, int width) {
+    List<Column> below = all.stream().filter(column -> !columns.contains(column)).toList();
     StringBuilder text = new StringBuilder();
     text.append(lines(columns.stream().map(TerminalTable::heading).toList(), widths));
     for (int i = 0; i < rows; i++) {
       int row = i;
       text.append(lines(columns.stream().map(column -> column.cells().get(row)).toList(), widths));
-      for (Column note : all) {
-        if (note.kind() == Kind.NOTE && !note.cells().get(row).isEmpty()) {
-          text.append(TerminalText.wrap(GAP + note.label() + ": " + note.cells().get(row), width))
+      for (Column note : below) {
+        if (!note.cells().get(row).isEmpty()) {
+          text.append(note.wrapped(GAP + note.label() + ": " + note.cells().get(row), width))
               .append('\n');
         }
       }
@@ -112,6 +137,10 @@ final class TerminalTable {
   }
 
   private String lines(List<String> cells, int[] widths) {
+    if (widths.length == 1 && columns.get(0).kind() == Kind.PROSE) {
+      // Only the indentation shows where the next row begins.
+      return TerminalText.wrap(cells.get(0), widths[0]) + "\n";
+    }
     List<List<String>> wrapped =
         IntStream.range(0, widths.length).mapToObj(i -> wrap(cells.get(i), widths[i])).toList();
     int height = wrapped.stream().mapToInt(List::size).max().orElse(0);

@@ -76,6 +76,33 @@ final class ReportTextTest {
   }
 
   @Test
+  void printsLastColumnBelowEachRowIfOnlyThatDoesNotFit() {
+    String path = "/var/lib/etcd with blanks/lodestone-recover-1";
+    Report members =
+        new Report()
+            .row("members", "host", "cp1", "proved", true, "aside", path)
+            .row("members", "host", "cp2", "proved", false, "aside", "");
+
+    assertThat(members.text(NOW, 40).lines())
+        .containsExactly("HOST  PROVED", "cp1   yes", "  old data: " + path, "cp2   no");
+  }
+
+  @Test
+  void indentsRestOfEachSentenceInList() {
+    Report steps =
+        new Report()
+            .row("steps", "skippedStep", "copy the key before you give up that machine")
+            .row("steps", "skippedStep", "restart the members");
+
+    assertThat(steps.text(NOW, 30).lines())
+        .containsExactly(
+            "LEFT TO DO",
+            "copy the key before you give",
+            "  up that machine",
+            "restart the members");
+  }
+
+  @Test
   void aRowThatCannotFitBecomesABlock() {
     assertThat(findings.text(NOW, 40).lines())
         .containsExactly(
