@@ -164,6 +164,7 @@ public record MachineSetup(
       }
       if (hook.isPresent()) {
         install(hook.get());
+        reportInstalled(hook.get());
       }
       startOn(others);
     } catch (LodestoneException e) {
@@ -187,14 +188,19 @@ public record MachineSetup(
   /** Adds automatic repair, or other machines, to existing settings. May be repeated. */
   public void extend(OtherHosts others) throws IOException, InterruptedException {
     if (autoRepair) {
-      ClientOptions source =
-          ClusterValues.source(
-              AgentSettings.read(settings).cluster(Optional.of(cluster)), agentVariables());
-      StartHook hook = hookFor(source);
-      record(source);
-      install(hook);
+      reportInstalled(addRepair());
     }
     startOn(others);
+  }
+
+  private StartHook addRepair() throws IOException, InterruptedException {
+    ClientOptions source =
+        ClusterValues.source(
+            AgentSettings.read(settings).cluster(Optional.of(cluster)), agentVariables());
+    StartHook hook = hookFor(source);
+    record(source);
+    install(hook);
+    return hook;
   }
 
   /** Sets this machine up as one of the {@link OtherHosts}, and returns its name. */
@@ -204,8 +210,9 @@ public record MachineSetup(
       // The machine's first files must come from its agent, since they show that it works.
       AgentDelivery.awaitKeptFiles(
           new AgentConfigFile(settings, agentVariables()).read(), machine.hostName());
+      // The sending machine reports it.
+      StartHook unused = addRepair();
     }
-    extend(Map::of);
     return machine.hostName();
   }
 
@@ -242,8 +249,11 @@ public record MachineSetup(
 
   private void install(StartHook hook) throws IOException, InterruptedException {
     RepairService.install(hook, cluster, environment);
-    steps.accept("installed " + hook.name() + ", which runs " + hook.occasion());
     keepFiles();
+  }
+
+  private void reportInstalled(StartHook hook) {
+    steps.accept("installed " + hook.name() + ", which runs " + hook.occasion());
   }
 
   /**
@@ -277,7 +287,8 @@ public record MachineSetup(
       String hostName = AgentDelivery.send(settings, host.getKey(), host.getValue());
       AgentDelivery.awaitKeptFiles(
           new AgentConfigFile(settings, agentVariables()).read(), hostName);
-      steps.accept(host.getKey() + ": started " + AgentUnit.UNIT);
+      String repair = autoRepair ? ", and installed automatic repair" : "";
+      steps.accept(host.getKey() + ": started " + AgentUnit.UNIT + repair);
     }
   }
 

@@ -42,6 +42,7 @@ public final class RecoveryPlanner {
   private final RecoveryListener listener;
   private final EarlierPlans earlier;
   private final BackupCatchUp catchUp;
+  private boolean hasProbed;
 
   /**
    * What a person has asked for.
@@ -287,7 +288,10 @@ public final class RecoveryPlanner {
   }
 
   private OldCluster probe(OldClusterCheck check) throws IOException, InterruptedException {
-    listener.planning("looking for members that still run");
+    if (!hasProbed) {
+      listener.planning("looking for members that still run");
+      hasProbed = true;
+    }
     return check.probe();
   }
 
