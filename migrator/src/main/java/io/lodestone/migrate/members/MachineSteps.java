@@ -324,7 +324,7 @@ final class MachineSteps implements AutoCloseable {
   private void journalAndApply(MachineChange change, Action action)
       throws IOException, InterruptedException {
     String step = describe(change);
-    announce(step);
+    announce(step, change);
     Optional<String> recorded = history().stateBefore(change);
     String before =
         recorded.isPresent()
@@ -337,7 +337,7 @@ final class MachineSteps implements AutoCloseable {
 
   private void undo(MachineChange change) throws IOException, InterruptedException {
     String step = describeUndo(change);
-    announce(step);
+    announce(step, change);
     String before = history().stateBefore(change).orElseThrow();
     recordIntent(Event.RESTORING_MACHINE, change, Map.of());
     perform(step, () -> machines.orElseThrow().undo(change, before));
@@ -352,10 +352,13 @@ final class MachineSteps implements AutoCloseable {
     }
   }
 
-  private void announce(String step) {
+  private void announce(String step, MachineChange change) {
     tracker.checkStopRequest();
     tracker.waitFor("a machine: " + step);
-    LOG.atInfo().addKeyValue("step", step).log("changing a machine");
+    LOG.atInfo()
+        .addKeyValue("step", step)
+        .addKeyValue("machine", change.member())
+        .log("changing a machine");
   }
 
   private static void perform(String step, Action action) throws InterruptedException {

@@ -6,7 +6,9 @@ import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.Phase;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class MigrationSteps implements MigrationListener, AutoCloseable {
   private final PrintWriter err;
+  private final Set<Phase> shown = EnumSet.noneOf(Phase.class);
   private Optional<ProgressDisplay> bar = Optional.empty();
 
   MigrationSteps(PrintWriter err) {
@@ -30,7 +33,13 @@ final class MigrationSteps implements MigrationListener, AutoCloseable {
   @Override
   public void entered(Phase phase) {
     close();
-    describe(phase).ifPresent(this::print);
+    // Each new member catches up and is compared. After a pause, a repeated phase is a new attempt.
+    if (phase == Phase.STEADY || phase == Phase.REVERSE_SYNC) {
+      shown.clear();
+    }
+    if (shown.add(phase)) {
+      describe(phase).ifPresent(this::print);
+    }
   }
 
   /** Phases that take only milliseconds get no line. */
@@ -55,9 +64,9 @@ final class MigrationSteps implements MigrationListener, AutoCloseable {
   @Override
   public void progress(MigrationStatus status) {
     if (status.phase() == Phase.CATCH_UP) {
-      ProgressDisplay shown = bar.orElseGet(() -> ProgressDisplay.of("migrate", " revisions", 1));
-      bar = Optional.of(shown);
-      shown.at(status.destinationRevision(), status.sourceRevision());
+      ProgressDisplay display = bar.orElseGet(() -> ProgressDisplay.of("migrate", " revisions", 1));
+      bar = Optional.of(display);
+      display.at(status.destinationRevision(), status.sourceRevision());
     }
   }
 
