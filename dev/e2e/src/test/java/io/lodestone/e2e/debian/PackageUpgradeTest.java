@@ -6,8 +6,6 @@ import io.lodestone.e2e.lab.KubeadmLab;
 import io.lodestone.e2e.lab.LabMachine;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,8 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * Upgrades the Debian package under a running agent and automatic repair, and then loses etcd's
- * data. {@code -Dlodestone.previousDeb=FILE} names the package of an earlier release; without it,
- * this build replaces itself.
+ * data. The earlier package is that of {@link KubeadmLab#installPreviousLodestone}.
  */
 @Tag("slow")
 @Tag("lab")
@@ -36,15 +33,7 @@ final class PackageUpgradeTest {
     lab.startHub();
     machine = lab.addEtcdMachine("cp1", /* withLabRelease= */ true);
     machine.run("systemctl restart etcd");
-    String previous = System.getProperty("lodestone.previousDeb");
-    if (previous == null) {
-      lab.installLodestone(machine);
-      return;
-    }
-    machine.powerOff();
-    Files.copy(Path.of(previous), machine.file("/previous.deb"));
-    machine.boot();
-    machine.run("dpkg --install /previous.deb >/dev/null; lodestone --version");
+    lab.installPreviousLodestone(machine);
   }
 
   @AfterEach
@@ -92,14 +81,14 @@ final class PackageUpgradeTest {
   }
 
   private void upgrade() throws Exception {
-    String agent = mainPid("lodestone-agent");
-    String etcd = mainPid("etcd");
+    String agent = machine.mainPid("lodestone-agent");
+    String etcd = machine.mainPid("etcd");
 
     lab.installLodestone(machine);
 
     machine.run("lodestone --version");
-    assertThat(mainPid("lodestone-agent")).isNotIn(agent, "0");
-    assertThat(mainPid("etcd")).isEqualTo(etcd);
+    assertThat(machine.mainPid("lodestone-agent")).isNotIn(agent, "0");
+    assertThat(machine.mainPid("etcd")).isEqualTo(etcd);
   }
 
   private void backUp(String value) throws Exception {
@@ -121,9 +110,5 @@ final class PackageUpgradeTest {
   private long revision() throws Exception {
     return Long.parseLong(
         machine.query("etcdctl get /setting -w fields | sed -n 's/^\"Revision\" : //p'"));
-  }
-
-  private String mainPid(String unit) throws Exception {
-    return machine.query("systemctl show --value --property MainPID " + unit);
   }
 }

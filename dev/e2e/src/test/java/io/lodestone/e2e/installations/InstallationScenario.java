@@ -15,7 +15,6 @@ import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.tls.PemFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -88,11 +87,7 @@ final class InstallationScenario implements AutoCloseable {
 
   private void install() throws Exception {
     lab.startHub();
-    CertificateAuthority.Identity app = ca.issuePkcs8("app");
-    LabMachine hub = lab.machine("hub");
-    hub.write("ca.crt", Files.readString(ca.caFile()));
-    hub.write("app.crt", Files.readString(app.certificate()));
-    hub.write("app.key", Files.readString(app.key()));
+    client.issueCertificate(ca);
     lab.installLodestone(lab.replace("cp1").withAdmin());
     lab.replaceWithLodestoneOf(first, "cp2").withAdmin();
     lab.replaceWithLodestoneOf(first, "cp3").withAdmin();
@@ -112,7 +107,7 @@ final class InstallationScenario implements AutoCloseable {
       first.asAdmin(init);
     } else {
       assertThat(first.asAdmin(init + " --auto-repair"))
-          .contains("cp2: installed lodestone-repair");
+          .contains("cp2: started lodestone-agent.service, and installed automatic repair");
     }
     assertThat(first.query("journalctl --no-pager --identifier sudo"))
         .contains("lodestone init")
@@ -206,8 +201,13 @@ final class InstallationScenario implements AutoCloseable {
   }
 
   private void migrate() throws Exception {
-    first.startInBackground("migration", LabMachine.AS_ADMIN + "sudo lodestone migrate run");
-    first.awaitLine("migration", "REVERSE_SYNC");
+    first.startInBackground(
+        "migration",
+        LabMachine.AS_ADMIN + "script /dev/null -qfec 'stty cols 80; sudo lodestone migrate run'");
+    first.awaitLine("migration", "can still be rolled back");
+    assertThat(first.query("cat migration.log"))
+        .containsOnlyOnce("catching up with the source")
+        .containsOnlyOnce("point the backup agent on each machine");
     client.moveTo(List.of(NEW_HOST));
     application.moveTo(NEW_HOST);
     assertThat(first.asAdmin("sudo lodestone migrate finish")).contains("DONE");

@@ -152,6 +152,12 @@ public final class KubeadmLab implements AutoCloseable {
 
   public void startHub() throws IOException, InterruptedException {
     replace("hub").run("/usr/lib/lab/files/install-hub");
+    startBucket();
+  }
+
+  /** Starts the hub's unit {@code minio}, with the objects that it had before. */
+  public void startBucket() throws IOException, InterruptedException {
+    machine("hub").run("/usr/lib/lab/files/start-bucket");
     machine("hub").awaitSuccess("busybox wget -qO- http://192.0.2.10:9000/minio/health/cluster");
   }
 
@@ -252,6 +258,23 @@ public final class KubeadmLab implements AutoCloseable {
         "! command -v java && dpkg --install /usr/lib/lab/package/"
             + debianPackage().orElseThrow().getFileName()
             + " >/dev/null");
+  }
+
+  /**
+   * Installs the package of an earlier release that {@code -Dlodestone.previousDeb} names, which
+   * reboots the machine. Without that property, installs this build.
+   */
+  public void installPreviousLodestone(LabMachine machine)
+      throws IOException, InterruptedException {
+    String previous = System.getProperty("lodestone.previousDeb");
+    if (previous == null) {
+      installLodestone(machine);
+      return;
+    }
+    machine.powerOff();
+    Files.copy(Path.of(previous), machine.file("/previous.deb"));
+    machine.boot();
+    machine.run("dpkg --install /previous.deb >/dev/null; lodestone --version");
   }
 
   @Override

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.testkit.CertificateAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -23,10 +25,18 @@ public final class LabEtcdctl {
   private long revision;
   private long lease;
 
-  /** The hub must have {@code ca.crt}, {@code app.crt} and {@code app.key} in root's home. */
+  /** One client on the hub must call {@link #issueCertificate} first. */
   public LabEtcdctl(LabMachine hub, int port) {
     this.hub = hub;
     this.port = port;
+  }
+
+  /** Gives all clients on the hub a certificate of this CA. */
+  public void issueCertificate(CertificateAuthority ca) throws Exception {
+    CertificateAuthority.Identity app = ca.issuePkcs8("app");
+    hub.write("ca.crt", Files.readString(ca.caFile()));
+    hub.write("app.crt", Files.readString(app.certificate()));
+    hub.write("app.key", Files.readString(app.key()));
   }
 
   public void moveTo(List<String> newHosts) {

@@ -135,6 +135,11 @@ public final class LabMachine {
         query("printf %s " + ShellWords.quote(text) + " | install -D -m 644 /dev/stdin " + path);
   }
 
+  /** Returns the id of a unit's process, which is 0 if it has none. */
+  public String mainPid(String unit) throws IOException, InterruptedException {
+    return query("systemctl show --value --property MainPID " + unit);
+  }
+
   /** Starts a command as a unit, without the operator's variables. */
   public void startInBackground(String unit, String command)
       throws IOException, InterruptedException {
@@ -192,10 +197,12 @@ public final class LabMachine {
     return this;
   }
 
-  /** Types a line into that user's terminal, and answers as {@link #followGuide} does. */
+  /**
+   * Types a line into that user's terminal of 80 columns, and answers as {@link #followGuide} does.
+   */
   @CanIgnoreReturnValue
   public String asAdmin(String line) throws IOException, InterruptedException {
-    return record(AS_ADMIN + "script /dev/null -qec", line, 0);
+    return record(AS_ADMIN + "script /dev/null -qec", "stty cols 80; " + line, 0);
   }
 
   private void announce(String line) throws IOException {
