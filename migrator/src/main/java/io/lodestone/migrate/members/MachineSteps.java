@@ -217,7 +217,7 @@ final class MachineSteps implements AutoCloseable {
     if (!connected.isEmpty()) {
       throw new LodestoneException(
           "clients are still connected: " + String.join(", ", connected),
-          "point them at the new members");
+          "point them at the new members, and finish again; or roll back");
     }
   }
 
