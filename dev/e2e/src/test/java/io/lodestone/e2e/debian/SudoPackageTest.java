@@ -82,12 +82,13 @@ final class SudoPackageTest {
     assertThat(
             machine.asAdmin(
                 "unset SSH_AUTH_SOCK; ! " + UNDO + "admin@cp1 --ssh 'ssh -oBatchMode=yes'"))
-        .contains("Neither root nor admin could log in", "no ssh agent");
+        .containsIgnoringWhitespaces("Neither root nor admin could log in", "no ssh agent");
   }
 
   @Test
   void namesLoginWithoutSudo() throws Exception {
     assertThat(machine.asAdmin("! " + UNDO + "guest@cp1"))
-        .contains("guest@cp1 is not root, and cannot use sudo without a password");
+        .containsIgnoringWhitespaces(
+            "guest@cp1 is not root, and cannot use sudo without a password");
   }
 }

@@ -247,7 +247,8 @@ final class DockerTest {
     host.run("echo LODESTONE_JAVA_OPTS=-Xmx1gb >>/etc/lodestone/agent.env");
     reboot();
     verify("unchecked");
-    assertThat(host.asAdmin("sudo lodestone status || :")).contains("installed but broken");
+    assertThat(host.asAdmin("sudo lodestone status || :"))
+        .containsIgnoringWhitespaces("installed but broken");
     host.run("sed -i /Xmx1gb/d /etc/lodestone/agent.env");
   }
 
@@ -274,7 +275,7 @@ final class DockerTest {
     address = "cp5";
 
     assertThat(host.asAdmin("sudo lodestone migrate finish || :"))
-        .contains("still connected", "192.0.2.15 (etcdctl)");
+        .containsIgnoringWhitespaces("still connected", "192.0.2.15 (etcdctl)");
     put("/setting watched");
     added.awaitLine("watcher", "watched");
 
