@@ -1,12 +1,12 @@
 package io.lodestone.cli.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.sandbox.ProgramRunner;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +38,7 @@ final class HeapSizerTest {
 
     private TwoLoads() {}
 
-    public static void main(String[] arguments) throws InterruptedException {
+    public static void main(String[] arguments) {
       printSize();
       try (HeapSizer sizer = new HeapSizer(PERIOD)) {
         sizer.start();
@@ -60,11 +60,8 @@ final class HeapSizerTest {
       }
     }
 
-    private static void idleUntilSmall() throws InterruptedException {
-      long start = System.nanoTime();
-      while (heapMib() > SMALL_MIB && System.nanoTime() - start < TIMEOUT.toNanos()) {
-        TimeUnit.MILLISECONDS.sleep(PERIOD.toMillis());
-      }
+    private static void idleUntilSmall() {
+      await("a small heap").atMost(TIMEOUT).until(() -> heapMib() <= SMALL_MIB);
     }
 
     private static void printSize() {
