@@ -1,5 +1,7 @@
 package io.lodestone.repository;
 
+import com.google.common.collect.Lists;
+import io.lodestone.api.Internal;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.detour.DetouringStream;
 import io.lodestone.repository.detour.LineageReader;
@@ -7,6 +9,7 @@ import io.lodestone.repository.detour.RestorePlanner;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.point.EarlierEndStream;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
@@ -45,17 +48,23 @@ public final class RepositorySource implements RevisionSource {
   private final LineageReader reader;
   private final Lineage lineage;
   private final OptionalLong until;
+  private final Optional<Complete> earlierEnd;
   private final int objectsAhead;
 
   RepositorySource(LineageReader reader, Lineage lineage) {
-    this(reader, lineage, OptionalLong.empty(), 0);
+    this(reader, lineage, OptionalLong.empty(), Optional.empty(), 0);
   }
 
   private RepositorySource(
-      LineageReader reader, Lineage lineage, OptionalLong until, int objectsAhead) {
+      LineageReader reader,
+      Lineage lineage,
+      OptionalLong until,
+      Optional<Complete> earlierEnd,
+      int objectsAhead) {
     this.reader = reader;
     this.lineage = lineage;
     this.until = until;
+    this.earlierEnd = earlierEnd;
     this.objectsAhead = objectsAhead;
   }
 
@@ -64,17 +73,33 @@ public final class RepositorySource implements RevisionSource {
    * read on a thread of its own and held in memory, and usually has up to 8 MiB.
    */
   public RepositorySource readingAhead(int objects) {
-    return new RepositorySource(reader, lineage, until, objects);
+    return new RepositorySource(reader, lineage, until, earlierEnd, objects);
   }
 
   /** The same source, which fails at the first damaged object. It uses no second repository. */
   public RepositorySource withoutDetours() {
-    return new RepositorySource(LineageReader.strict(log()), lineage, until, objectsAhead);
+    return new RepositorySource(
+        LineageReader.strict(log()), lineage, until, earlierEnd, objectsAhead);
   }
 
   /** The same lineage, cut at main revision {@code revision}. */
   public RepositorySource at(long revision) {
-    return new RepositorySource(reader, lineage, OptionalLong.of(revision), objectsAhead);
+    return new RepositorySource(
+        reader,
+        lineage,
+        OptionalLong.of(revision),
+        earlierEnd.filter(end -> end.revision() == revision),
+        objectsAhead);
+  }
+
+  /**
+   * The same lineage, as it was when it ended with this mark. Users, leases and compactions raise
+   * no revision, so {@link #at(long)} includes those that were recorded after that.
+   */
+  @Internal
+  public RepositorySource endingWith(Complete end) {
+    return new RepositorySource(
+        reader, lineage, OptionalLong.of(end.revision()), Optional.of(end), objectsAhead);
   }
 
   /**
@@ -178,7 +203,13 @@ public final class RepositorySource implements RevisionSource {
   private boolean isBestRange(RecoverableRange range) {
     return until.isEmpty()
         || (range.covers(until.getAsLong())
-            && range.base().state().revision() <= until.getAsLong());
+            && range.base().state().revision() <= until.getAsLong()
+            && !beginsAfterEarlierEnd(range));
+  }
+
+  /** Times never decrease after a base, so no base that the end needs has a later time. */
+  private boolean beginsAfterEarlierEnd(RecoverableRange range) {
+    return earlierEnd.filter(end -> range.base().state().at().isAfter(end.at())).isPresent();
   }
 
   /**
@@ -229,7 +260,10 @@ public final class RepositorySource implements RevisionSource {
 
   private RecoverableRange start(RecoveryPointIndex recoveryPoints) {
     if (until.isPresent()) {
-      return recoveryPoints.covering(until.getAsLong());
+      return Lists.reverse(recoveryPoints.recoverable()).stream()
+          .filter(this::isBestRange)
+          .findFirst()
+          .orElseGet(() -> recoveryPoints.covering(until.getAsLong()));
     }
     return recoveryPoints.newest().orElseThrow(recoveryPoints::empty);
   }
@@ -277,7 +311,11 @@ public final class RepositorySource implements RevisionSource {
   }
 
   private RevisionStream cut(RevisionStream stream) {
-    return until.isPresent() ? new RevisionLimitStream(stream, until.getAsLong()) : stream;
+    if (until.isEmpty()) {
+      return stream;
+    }
+    RevisionStream limited = new RevisionLimitStream(stream, until.getAsLong());
+    return earlierEnd.isPresent() ? new EarlierEndStream(limited, earlierEnd.get()) : limited;
   }
 
   private EntryLog log() {

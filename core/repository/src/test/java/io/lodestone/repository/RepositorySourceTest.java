@@ -27,6 +27,8 @@ import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RepositorySourceTest {
   private ObjectStore store;
@@ -211,6 +213,36 @@ final class RepositorySourceTest {
   }
 
   /** A base at {@code base} with one row, and a tail with one row for each revision. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void readsEarlierEndWithoutLaterLeasesOrBases(boolean hasLaterBase) throws Exception {
+    Complete end = new Complete(12, at(12));
+    LeaseState known = new LeaseState(new LeaseId(8), 60, 30);
+    LeaseState late = new LeaseState(new LeaseId(9), 60, 30);
+    Histories.write(store, uncompacted(10, 12), 1);
+    Histories.write(store, List.of(known, end), 1);
+    List<StreamItem> before = stateOf(Histories.source(store));
+
+    Complete later = new Complete(12, at(13));
+    BaseStart start =
+        new BaseStart(new StreamOrigin(0x1234, 1, "3.5.30"), at(13), Reason.AUTH_CHANGED);
+    Histories.write(
+        store,
+        hasLaterBase
+            ? List.of(start, new Compaction(-1, -1), late, row(12), later)
+            : List.of(late, later),
+        1);
+    Histories.write(store, List.of(row(13), new Complete(13, at(14))), 1);
+
+    assertThat(stateOf(Histories.source(store).at(12))).contains(late);
+    assertThat(stateOf(Histories.source(store).endingWith(end))).contains(known).isEqualTo(before);
+    assertThat(stateOf(Histories.source(store).endingWith(end).at(13))).contains(late, row(13));
+  }
+
+  private static List<StreamItem> stateOf(RepositorySource source) throws Exception {
+    return Histories.read(source.openAtBase(Reason.INITIAL), StreamOrder.atBase());
+  }
+
   private static List<StreamItem> uncompacted(long base, long head) {
     List<StreamItem> items = new ArrayList<>(base(base, -1, Reason.INITIAL));
     for (long revision = base + 1; revision <= head; revision++) {
