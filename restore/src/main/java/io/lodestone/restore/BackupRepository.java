@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import com.google.common.base.Preconditions;
+import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ClusterStart;
@@ -31,6 +32,7 @@ import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +64,7 @@ public final class BackupRepository extends RestoreSource {
   private Optional<String> lineage = Optional.empty();
   private Optional<ConfiguredCluster> cluster = Optional.empty();
   private Optional<String> second = Optional.empty();
+  private Optional<Complete> earlierEnd = Optional.empty();
   private int objectsAhead = DEFAULT_OBJECTS_AHEAD;
   private boolean recording = true;
   private UnaryOperator<SnapshotArchive> archives = UnaryOperator.identity();
@@ -84,6 +87,15 @@ public final class BackupRepository extends RestoreSource {
   /** Takes this lineage, instead of the one that has the point or is the cluster's newest. */
   public BackupRepository withLineage(String name) {
     return with(copy -> copy.lineage = Optional.of(name));
+  }
+
+  /**
+   * A restore of this mark's revision leaves out what was {@linkplain RepositorySource#endingWith
+   * recorded after it}.
+   */
+  @Internal
+  public BackupRepository endingWith(Complete end) {
+    return with(copy -> copy.earlierEnd = Optional.of(end));
   }
 
   /** Chooses only among the lineages of this cluster, if one is given. */
@@ -387,7 +399,12 @@ public final class BackupRepository extends RestoreSource {
   }
 
   private RepositorySource resolve(Repository repository, RecoveryTarget point) throws IOException {
-    return atPoint(() -> repository.resolver(Clock.systemUTC()).naming(lineage).toRestore(point));
+    RepositorySource source =
+        atPoint(() -> repository.resolver(Clock.systemUTC()).naming(lineage).toRestore(point));
+    return earlierEnd
+        .filter(end -> source.until().equals(OptionalLong.of(end.revision())))
+        .map(source::endingWith)
+        .orElse(source);
   }
 
   private void recordRestore(Repository repository, BackupPoint point) {
@@ -428,6 +445,7 @@ public final class BackupRepository extends RestoreSource {
     copy.lineage = lineage;
     copy.cluster = cluster;
     copy.second = second;
+    copy.earlierEnd = earlierEnd;
     copy.objectsAhead = objectsAhead;
     copy.recording = recording;
     copy.archives = archives;

@@ -28,6 +28,7 @@ import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,10 +112,28 @@ final class LocalHost implements RecoveryHost {
     Remaining work = remaining(resumed, found);
     boolean willStart =
         work != Remaining.NOTHING && (setup.keys().isPresent() || setup.undoes().isPresent());
-    surveyed =
-        Optional.of(
-            found.with(work).with(willStart ? member.planPreparation() : MachinePreparation.NONE));
+    Survey survey =
+        found.with(work).with(willStart ? member.planPreparation() : MachinePreparation.NONE);
+    boolean lacksSnapshot = setup.resumes().filter(plan -> lacksSnapshot(plan, survey)).isPresent();
+    surveyed = Optional.of(lacksSnapshot ? survey.withoutSnapshot() : survey);
     return surveyed.get();
+  }
+
+  private boolean resumes(RecoveryPlan plan, Survey survey) {
+    // The survey has counted data in place that another plan for the same cluster has put there.
+    return survey.remaining() != Remaining.EVERYTHING
+        || journal
+            .filter(last -> last.hasReached(plan, Stage.BEGUN))
+            .filter(
+                last ->
+                    reached(Stage.STOPPING) || last.installation().equals(survey.installation()))
+            .isPresent();
+  }
+
+  /** A member needs the point's data for its restore, and again for its proof. */
+  private boolean lacksSnapshot(RecoveryPlan plan, Survey survey) {
+    return survey.installation().hasMember()
+        && !(resumes(plan, survey) && (reached(Stage.PROVED) || Files.exists(state.received())));
   }
 
   private Remaining remaining(Optional<Journal> resumed, Survey found) throws IOException {
@@ -174,7 +193,14 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public long storedRevision() {
-    return member.storedRevision(inUse());
+    long revision = member.storedRevision(inUse());
+    try {
+      return journal.filter(Journal::underWay).isPresent() && swap().isHalfDone()
+          ? Math.max(revision, member.storedRevision(swap().oldPlace()))
+          : revision;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
@@ -248,15 +274,9 @@ final class LocalHost implements RecoveryHost {
   @Override
   public boolean begin(RecoveryPlan plan, String name, boolean replacesRunning)
       throws IOException, InterruptedException {
-    Installation installation = surveyed.orElseThrow().installation();
-    // The survey has counted data in place that another plan for the same cluster has put there.
-    boolean resumes =
-        surveyed.orElseThrow().remaining() != Remaining.EVERYTHING
-            || journal
-                .filter(last -> last.hasReached(plan, Stage.BEGUN))
-                .filter(last -> reached(Stage.STOPPING) || last.installation().equals(installation))
-                .isPresent();
-    if (!resumes) {
+    Survey survey = surveyed.orElseThrow();
+    Installation installation = survey.installation();
+    if (!resumes(plan, survey)) {
       boolean stopped = journal.filter(Journal::hasStoppedServices).isPresent();
       Optional<String> undoneAside = plan.undoes().flatMap(this::asideOf);
       giveUpEarlierRun();
@@ -284,7 +304,7 @@ final class LocalHost implements RecoveryHost {
     if (needsStop()) {
       member.prepare(state.enabledUnits(journal().aside()));
     }
-    return installation.hasMember() && !reached(Stage.PROVED) && Files.notExists(state.received());
+    return lacksSnapshot(plan, survey);
   }
 
   /** Leaves one whole copy of the data in place, so that the next run can be undone. */

@@ -138,6 +138,7 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
    *
    * @param needsValues whether the survey has to be repeated with {@link Keys#values}
    * @param lacksLogin whether the member has neither a user nor root's certificate to be asked with
+   * @param lacksSnapshot what {@link #begin} will return for the plan that is resumed
    */
   record Survey(
       Installation installation,
@@ -146,7 +147,8 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       boolean needsValues,
       List<String> warnings,
       MachinePreparation preparation,
-      boolean lacksLogin) {
+      boolean lacksLogin,
+      boolean lacksSnapshot) {
     public Survey(
         Installation installation,
         FileRestore.Changes files,
@@ -154,7 +156,7 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
         boolean needsValues,
         List<String> warnings,
         MachinePreparation preparation) {
-      this(installation, files, remaining, needsValues, warnings, preparation, false);
+      this(installation, files, remaining, needsValues, warnings, preparation, false, false);
     }
 
     public Survey(
@@ -190,15 +192,36 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
               : new FileRestore.Changes(
                   agent, List.of(), files.differing(), List.of(), files.renewed(), List.of());
       return new Survey(
-          installation, changes, work, needsValues, warnings, preparation, lacksLogin);
+          installation,
+          changes,
+          work,
+          needsValues,
+          warnings,
+          preparation,
+          lacksLogin,
+          lacksSnapshot);
     }
 
     Survey with(MachinePreparation planned) {
-      return new Survey(installation, files, remaining, needsValues, warnings, planned, lacksLogin);
+      return new Survey(
+          installation,
+          files,
+          remaining,
+          needsValues,
+          warnings,
+          planned,
+          lacksLogin,
+          lacksSnapshot);
     }
 
     Survey withoutLogin() {
-      return new Survey(installation, files, remaining, needsValues, warnings, preparation, true);
+      return new Survey(
+          installation, files, remaining, needsValues, warnings, preparation, true, lacksSnapshot);
+    }
+
+    Survey withoutSnapshot() {
+      return new Survey(
+          installation, files, remaining, needsValues, warnings, preparation, lacksLogin, true);
     }
   }
 
@@ -260,6 +283,7 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
 
   /**
    * The revision in the member's database, which its log may exceed; 0 if it is lost or damaged.
+   * After a kill in the middle of a swap, the old data count too, since a new plan puts them back.
    */
   long storedRevision();
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.revisions.StreamItem.Complete;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -97,6 +98,16 @@ public record RecoveryPlan(
       Instant stateAt,
       long lostRevisions,
       Instant knownUntil) {
+    /**
+     * The mark with which the backup ended, if this was its newest point. Members that are restored
+     * later read only that far, or they could start with other users and leases than the first.
+     */
+    Optional<Complete> endOfBackup() {
+      return lostRevisions == 0
+          ? Optional.of(new Complete(revision, knownUntil))
+          : Optional.empty();
+    }
+
     /** Machines may reach one repository by different addresses. */
     boolean isSameAs(Point other) {
       return revision == other.revision

@@ -163,8 +163,9 @@ public final class RecoveryPlanner {
     if (existing.origin() == Origin.CONTINUED) {
       Surveyor.withMembers(surveys).forEach((host, survey) -> requirePartOf(plan, host, survey));
     }
-    if (existing.origin() == Origin.CONTINUED && needsDataAgain(plan, surveys)) {
-      // A survivor's export may be gone with its machine.
+    if (existing.origin() == Origin.CONTINUED
+        && surveys.values().stream().anyMatch(Survey::lacksSnapshot)) {
+      // A survivor's export may be gone, or on a machine that is not part of this run.
       PointData unused = source.data(plan.point());
     }
     RecoveryOverview overview = overview(plan, existing.origin(), surveys);
@@ -186,17 +187,6 @@ public final class RecoveryPlanner {
           ? OldCluster.cameBack(e)
           : e;
     }
-  }
-
-  /**
-   * Whether a member's machine has no trace of this plan, so that the run must send it the data.
-   */
-  private static boolean needsDataAgain(RecoveryPlan plan, Map<Host, Survey> surveys) {
-    return Surveyor.withMembers(surveys).entrySet().stream()
-        .anyMatch(
-            one ->
-                one.getValue().remaining() == RecoveryOverview.Remaining.EVERYTHING
-                    && !one.getKey().reached(plan, Journal.Stage.BEGUN));
   }
 
   private static void requirePartOf(RecoveryPlan plan, Host host, Survey survey) {
@@ -276,6 +266,8 @@ public final class RecoveryPlanner {
 
   private static boolean canStandFor(RecoveryPlan earlier, RecoveryPlan fresh) {
     return earlier.point().lineage().isPresent()
+        && fresh.point().endOfBackup().stream()
+            .allMatch(end -> earlier.point().endOfBackup().equals(Optional.of(end)))
         && earlier.members().equals(fresh.members())
         && earlier.dropsLeasedKeys() == fresh.dropsLeasedKeys()
         && earlier.newRevision() >= fresh.newRevision();

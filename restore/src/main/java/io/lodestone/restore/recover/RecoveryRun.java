@@ -321,7 +321,7 @@ final class RecoveryRun {
 
   private void provide(RecoveryPlanner.Planned planned, List<RecoveryHosts.Host> lacking)
       throws IOException, InterruptedException {
-    if (hosts.local().isEmpty() && lacking.isEmpty()) {
+    if (lacking.isEmpty()) {
       return;
     }
     PointData data = planned.source().data(planned.plan().point()).reportingTo(listener);

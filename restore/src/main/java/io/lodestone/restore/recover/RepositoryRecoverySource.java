@@ -384,6 +384,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
             .withKeyset(location.keyset())
             .withLineage(point.lineage().orElseThrow())
             .withoutRecording();
+    backup = point.endOfBackup().map(backup::endingWith).orElse(backup);
     return PointData.in(
         Restore.from(location.credentials().map(backup::withCredentials).orElse(backup)), point);
   }

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import com.google.common.base.Verify;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.repository.MemberList;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ public final class ModelCluster {
 
     /** Whether it lacks entries that its member has acknowledged. */
     boolean lostEntries;
+
+    /** Whether a recovery has written it, and it has not been part of a quorum since. */
+    boolean isRestored;
 
     public Copy(ModelCluster cluster, long memberId, ModelData data) {
       this.cluster = cluster;
@@ -55,7 +59,8 @@ public final class ModelCluster {
   /** The last log index that each member has acknowledged to the present leader. */
   final Map<Long, Long> acknowledged = new HashMap<>();
 
-  final ModelData initial;
+  ModelData initial;
+  private boolean hasAdmitted;
   private final boolean sharesAddress;
   public ModelData committed;
   long term = 1;
@@ -71,6 +76,18 @@ public final class ModelCluster {
     this.initial = committed;
     this.sharesAddress = sharesAddress;
     this.committed = committed;
+  }
+
+  /** Several plans can name one cluster. Its data are those of the first member in its quorum. */
+  void admit(Copy copy) {
+    if (copy.isRestored && !hasAdmitted) {
+      initial = copy.data;
+      committed = copy.data;
+    }
+    Verify.verify(
+        !copy.isRestored || initial.equals(copy.data), "members start with different data");
+    hasAdmitted = true;
+    copy.isRestored = false;
   }
 
   public void addMember(long memberId, String name, boolean learner) {

@@ -43,8 +43,8 @@ final class RecoverySimulationTest {
   @ParameterizedTest
   @ValueSource(
       longs = {
-        5693, 8340, 9757, 13694, 21732, 31739, 33309, 35338, 40802, 45032, 47646, 47943, 50297,
-        52578, 79469, 97251, 97904
+        1110, 5693, 7117, 8340, 9757, 13694, 21732, 31739, 33309, 35338, 40802, 45032, 47646, 47943,
+        50297, 52578, 79469, 97251, 97904
       })
   void keepsInvariantsInRareSequences(long seed) {
     Seeds.run(seed, 1, new RecoveryScenario());
@@ -52,10 +52,12 @@ final class RecoverySimulationTest {
 
   @ParameterizedTest(name = "{1}")
   @CsvSource({
+    "1390, an undo is continued on a machine that has only received the old data",
     "1591, a wrong clock makes the repository ask for a lineage",
     "1705, another wrong clock does",
     "3943, an empty start follows an undo to damaged data",
     "8385, an empty start follows a clock that went back",
+    "9454, a second plan has later users at the same revision",
     "18261, a plan compares the users of a survivor with the backup",
     "19399, an outage journal is stored while a recovery is interrupted"
   })

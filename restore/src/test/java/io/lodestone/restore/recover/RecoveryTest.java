@@ -7,12 +7,17 @@ import static org.awaitility.Awaitility.await;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.state.SeenEntries;
@@ -25,6 +30,9 @@ import io.lodestone.restore.member.DataSwap;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.StateDirectory;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.testkit.FlakyTcpProxy;
@@ -872,6 +880,42 @@ final class RecoveryTest {
     }
     run(fromBackup());
     awaitKeys("early", "late");
+  }
+
+  @Test
+  void joinsPlanWithoutRolesThatWereBackedUpAfterIt() throws Exception {
+    appendBase();
+    try (Recovery first = fromBackup().replacingRunningCluster();
+        Repository repository = openBackup()) {
+      assertThat(repository.recoveries().propose(1, first.plan().plan())).isTrue();
+    }
+    etcdctl("role", "add", "added");
+    appendBase();
+
+    run(fromBackup().replacingRunningCluster());
+    assertThat(etcdctl("role", "list")).doesNotContain("added");
+
+    run(fromBackup().at(RecoveryTarget.of(3), "3").replacingRunningCluster());
+    assertThat(etcdctl("role", "list")).as("after a new plan").contains("added");
+  }
+
+  /** An import would skip a snapshot whose revision the backup has. */
+  private void appendBase() throws Exception {
+    Path snapshot = folder.resolve("base.db");
+    etcdctl("snapshot", "save", snapshot.toString());
+    try (Repository repository = openBackup();
+        RevisionStream base = new SnapshotFileSource(snapshot).openAtBase(Reason.AUTH_CHANGED);
+        RepositoryWriter writer =
+            repository.openWriter(
+                repository.lineages().get(0).clusterId(),
+                WriterIdentity.here("test"),
+                TakeoverTimeout.FORCED,
+                WriterSettings.DEFAULT)) {
+      for (StreamItem item = base.next(); !(item instanceof StreamItem.End); item = base.next()) {
+        writer.accept(item);
+      }
+      long unused = writer.commit();
+    }
   }
 
   @Test

@@ -183,7 +183,9 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
     ClusterSpec spec = plan.cluster();
     MemberSpec own =
         spec.members().stream().filter(one -> one.name().equals(member)).findFirst().orElseThrow();
-    machine.write(staged, new Copy(world.clusterOf(plan, restored), spec.memberId(own), restored));
+    Copy copy = new Copy(world.clusterOf(plan, restored), spec.memberId(own), restored);
+    copy.isRestored = true;
+    machine.write(staged, copy);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
@@ -21,9 +22,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -57,6 +60,8 @@ public final class SimulatedWorld {
 
   /** The data of the snapshot files, each of which has only its index in this list. */
   private final List<ModelData> snapshots = new ArrayList<>();
+
+  private final Map<RecoveryPlan, ModelData> restoredData = new HashMap<>();
 
   /** The invariants that a stated limit has excused, each as "invariant: reason". */
   final Set<String> excused = new HashSet<>();
@@ -131,10 +136,12 @@ public final class SimulatedWorld {
 
   /** Returns the cluster that the members of a plan form. They must all get the same data. */
   ModelCluster clusterOf(RecoveryPlan plan, ModelData data) {
+    Verify.verify(
+        restoredData.computeIfAbsent(plan, any -> data).equals(data),
+        "one plan restores different data");
     ClusterSpec spec = plan.cluster();
     for (ModelCluster known : clusters) {
       if (known.id == spec.clusterId()) {
-        Verify.verify(known.initial.equals(data), "members start with different data");
         return known;
       }
     }
@@ -169,6 +176,7 @@ public final class SimulatedWorld {
         panicking.forEach(SimulatedMachine::stop);
         quorum = quorumOf(cluster);
       }
+      quorum.forEach(one -> cluster.admit(one.running().orElseThrow()));
       boolean elected = !quorum.isEmpty() && !cluster.hasLeader;
       cluster.hasLeader = !quorum.isEmpty();
       if (elected) {
@@ -208,7 +216,8 @@ public final class SimulatedWorld {
           .upTo(revision);
     }
     Lineage lineage = data.point().lineage().flatMap(Lineage::parse).orElseThrow();
-    return ModelData.read(Repository.open(bucket).source(lineage).at(revision));
+    RepositorySource point = Repository.open(bucket).source(lineage).at(revision);
+    return ModelData.read(data.point().endOfBackup().map(point::endingWith).orElse(point));
   }
 
   /** Returns the backup as a command opens it. */
