@@ -27,7 +27,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.22</version>
+      <version>2.23</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>
