@@ -1,9 +1,11 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.FailureText;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
+import io.lodestone.cli.hint.AcceptingCommand;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.StandardOutput;
@@ -23,6 +25,13 @@ final class FailureMessages implements IExecutionExceptionHandler {
   public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed)
       throws Exception {
     PrintWriter err = command.getErr();
+    if (failure instanceof HarmNotAcceptedException refused
+        && command.getCommandSpec().optionsMap().containsKey("--accept")) {
+      int code = print(refused, Hints.of(refused, command.getCommandSpec()), err);
+      err.println("To accept that instead, run:");
+      err.println("  " + AcceptingCommand.of(parsed.originalArgs(), refused.harms()));
+      return code;
+    }
     if (failure instanceof LodestoneException known) {
       return print(known, Hints.of(known, command.getCommandSpec()), err);
     }

@@ -1,12 +1,16 @@
 package io.lodestone.cli.output;
 
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.settings.Numbers;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +22,14 @@ import java.util.Optional;
  * @param canAsk whether somebody is there
  */
 public record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
+  /** Asks on standard input if the program runs at a terminal. */
+  public static Questions atTerminal(PrintWriter err) {
+    return new Questions(
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
+        err,
+        ProgressDisplay.isShown());
+  }
+
   /** Empty if there is nothing to choose. */
   public Optional<RecoveryMoment> choose(List<RecoveryMoment> moments) throws IOException {
     if (moments.size() < 2) {
@@ -45,9 +57,33 @@ public record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
 
   /** Returns only if the person agrees. */
   public void confirm() throws IOException {
-    if (!canAsk || !ask("Go on? [y/N] ").matches("(?i)y(es)?")) {
+    if (!canAsk || !agrees("Go on?")) {
       throw notConfirmed();
     }
+  }
+
+  /** Returns a consent that covers all these harms, or fails with those that nobody accepts. */
+  public Consent accept(List<Harm> harms, Consent given) throws IOException {
+    Consent consent = given;
+    for (Harm harm : harms) {
+      if (!canAsk || given.covers(harm.kind())) {
+        continue;
+      }
+      err.println("warning: " + KeyText.visible(harm.description()));
+      if (!agrees("Accept that?")) {
+        given.require(harms);
+      }
+      consent = consent.and(harm.kind());
+    }
+    consent.require(harms);
+    return consent;
+  }
+
+  private boolean agrees(String question) throws IOException {
+    err.print(question + " [y/N] ");
+    err.flush();
+    String answer = in.readLine();
+    return answer != null && answer.strip().matches("(?i)y(es)?");
   }
 
   private String ask(String question) throws IOException {
