@@ -241,12 +241,12 @@ public final class EtcdConnection implements AutoCloseable {
     return lastFailure;
   }
 
-  /** How this connection was made. */
   /** Whether the cluster has answered this connection's last login with a JWT. */
   public boolean hasJwt() {
     return tokens.hasJwt();
   }
 
+  /** How this connection was made. */
   public ClientOptions options() {
     return options;
   }

@@ -36,8 +36,10 @@ final class RecoveryHosts implements AutoCloseable {
       return status.journal();
     }
 
-    /** Whether it has come so far with this plan, and has not turned back. */
-    /** Once it has stopped services, another plan that starts the same cluster counts too. */
+    /**
+     * Whether it has come so far with this plan, and has not turned back. Once it has stopped
+     * services, another plan that starts the same cluster counts too.
+     */
     boolean reached(RecoveryPlan plan, Journal.Stage stage) {
       return journal()
           .filter(last -> last.hasReached(last.standsFor(plan) ? last.plan() : plan, stage))
@@ -76,12 +78,12 @@ final class RecoveryHosts implements AutoCloseable {
     this.temporary = temporary;
   }
 
-  /** Takes the machine that this program runs on, and closes it at the end. */
   /** The machine that runs the command, which need not be one of the hosts. */
   Machine coordinator() {
     return coordinator;
   }
 
+  /** Takes the machine that this program runs on, and closes it at the end. */
   void addLocal(Machine machine) throws IOException, InterruptedException {
     LocalHost host = LocalHost.open(machine, environment);
     closer.<Closeable>register(host::close);
