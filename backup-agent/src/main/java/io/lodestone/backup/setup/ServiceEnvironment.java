@@ -2,7 +2,6 @@ package io.lodestone.backup.setup;
 
 import com.google.common.collect.Maps;
 import io.lodestone.restore.access.AgentVariables;
-import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.machine.systemd.InstalledAgent;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.FilePaths;
@@ -32,10 +31,8 @@ final class ServiceEnvironment {
   private ServiceEnvironment() {}
 
   /** Returns the variables of an agent's unit, except for the place of its Java. */
-  static Map<String, String> of(InstalledAgent agent) throws IOException {
-    Path file = agent.settings().resolveSibling(AgentUnit.ENVIRONMENT);
-    return AgentVariables.withSavedValues(
-        agent.variables(), Files.exists(file) ? Files.readString(file) : "");
+  static Map<String, String> of(InstalledAgent agent) {
+    return AgentVariables.usable(agent.variables());
   }
 
   static String format(Map<String, String> variables) {

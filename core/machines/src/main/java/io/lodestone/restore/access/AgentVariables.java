@@ -5,8 +5,8 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.objects.ClientEnvironment;
 import io.lodestone.repository.objects.StorageBackends;
-import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.systemd.EnvironmentFile;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
@@ -32,9 +31,6 @@ public final class AgentVariables {
               StorageBackends.all().stream().flatMap(backend -> backend.variableGroups().stream()),
               Stream.of("(VAULT|BAO)_TOKEN(_FILE)?", "(?i)(https?|no)_proxy"))
           .toList();
-
-  private static final Pattern QUOTED =
-      Pattern.compile("(?ms)^(\\w+)=\"((?:[^\"\\\\]++|\\\\.)*+)\"$");
 
   private final Map<String, String> own;
   private final Map<String, String> added;
@@ -65,20 +61,12 @@ public final class AgentVariables {
 
   /** Returns the variables of an environment file, except for the place of Java. */
   public static Map<String, String> parse(String text) {
-    return withSavedValues(AgentFiles.variablesIn(text), text);
+    return usable(EnvironmentFile.parse(text));
   }
 
-  /** Corrects the variables that were parsed from a unit, by the text of its environment file. */
-  public static Map<String, String> withSavedValues(Map<String, String> parsed, String text) {
-    Map<String, String> variables = new TreeMap<>(parsed);
-    // Saved values may have escapes and line breaks, which the reader of units does not know.
-    QUOTED
-        .matcher(text)
-        .results()
-        .filter(line -> !text.substring(line.end()).contains("\n" + line.group(1) + "="))
-        .forEach(
-            line ->
-                variables.put(line.group(1), line.group(2).replaceAll("\\\\([\\\\\"$`])", "$1")));
+  /** Returns a unit's variables, except for blank ones and the place of Java. */
+  public static Map<String, String> usable(Map<String, String> ofUnit) {
+    Map<String, String> variables = new TreeMap<>(ofUnit);
     variables.keySet().removeIf(name -> name.equals("JAVA_HOME") || !name.matches("\\w+"));
     variables.values().removeIf(String::isBlank);
     return variables;

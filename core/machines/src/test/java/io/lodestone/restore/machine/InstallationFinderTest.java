@@ -89,9 +89,10 @@ final class InstallationFinderTest {
         # a comment within a command
           --wal-dir ${DISK}/wal
         """);
+    // systemd takes a byte order mark for a part of the first name, and drops that variable.
     write(
         "/etc/default/etcd",
-        "\uFEFFETCD_DATA_DIR = '/srv/my etcd'\r\n#ETCD_NAME=old\r\nDISK=/fast\r\nARGS=\"-initial-advertise-peer-urls=http://a:1,http://b:1\"\r\n");
+        "\uFEFFETCD_NAME=ignored\r\nETCD_DATA_DIR = '/srv/my etcd'\r\n#ETCD_NAME=old\r\nDISK=/fast\r\nARGS=\"-initial-advertise-peer-urls=http://a:1,http://b:1\"\r\n");
     Files.createSymbolicLink(
         root.resolve("etc/systemd/system/etcd2.service"),
         root.resolve("usr/lib/systemd/system/etcd.service"));

@@ -20,7 +20,6 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,11 +29,6 @@ import java.util.stream.Stream;
 public final class AgentFiles {
 
   private AgentFiles() {}
-
-  /** Parses the text of an environment file. Escapes stay as they are. */
-  public static Map<String, String> variablesIn(String text) {
-    return UnitFile.variablesIn(text);
-  }
 
   /** Automatic repair counts too, since it runs with the agent's settings. */
   public static boolean includes(String path) {

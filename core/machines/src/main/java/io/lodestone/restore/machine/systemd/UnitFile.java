@@ -49,7 +49,6 @@ public record UnitFile(
   private static final String QUOTES = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'";
   private static final Pattern WORD = Pattern.compile("(?:" + QUOTES + "|\\\\.|[^\\s\"'\\\\]++)++");
   private static final Pattern QUOTING = Pattern.compile(QUOTES + "|\\\\.");
-  private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"|'([^']*)'");
   private static final Pattern VARIABLE = Pattern.compile("\\$\\$|\\$\\{(\\w+)}");
 
   /** The names of all services, and of the enabled instances of templates. Leaves out aliases. */
@@ -99,7 +98,7 @@ public record UnitFile(
             launch.user(),
             launch.workingDirectory(),
             files,
-            settings.get("EnvironmentFile").stream().map(UnitFile::withoutDash).toList()));
+            environmentFiles(machine, settings)));
   }
 
   public EtcdLaunch launch() {
@@ -184,7 +183,7 @@ public record UnitFile(
     return files;
   }
 
-  /** The lines {@code NAME=VALUE} of a unit or an environment file. */
+  /** The lines {@code NAME=VALUE} of a unit. */
   private static List<Map.Entry<String, String>> assignments(String text) {
     String joined =
         text.replace("\uFEFF", "")
@@ -243,17 +242,34 @@ public record UnitFile(
         .flatMap(line -> words(line).stream())
         .flatMap(word -> assignment(word).stream())
         .forEach(variable -> environment.put(variable.getKey(), variable.getValue()));
-    for (String file : settings.get("EnvironmentFile")) {
-      environment.putAll(variablesIn(machine.text(withoutDash(file)).orElse("")));
+    for (String file : environmentFiles(machine, settings)) {
+      environment.putAll(EnvironmentFile.parse(machine.text(file).orElse("")));
     }
     return environment;
   }
 
-  public static Map<String, String> variablesIn(String environmentFile) {
-    Map<String, String> variables = new HashMap<>();
-    assignments(environmentFile)
-        .forEach(variable -> variables.put(variable.getKey(), unquoted(variable.getValue())));
-    return variables;
+  /** Expands wildcards in a file's name. A pattern that matches nothing stays as it is. */
+  private static List<String> environmentFiles(
+      Machine machine, ListMultimap<String, String> settings) throws IOException {
+    List<String> files = new ArrayList<>();
+    for (String option : settings.get("EnvironmentFile")) {
+      String path = withoutDash(option);
+      List<String> matches = path.matches("/.*[*?][^/]*") ? matches(machine, path) : List.of();
+      files.addAll(matches.isEmpty() ? List.of(path) : matches);
+    }
+    return files;
+  }
+
+  private static List<String> matches(Machine machine, String pattern) throws IOException {
+    String folder = pattern.substring(0, pattern.lastIndexOf('/') + 1);
+    String glob = Machine.baseName(pattern);
+    String regex =
+        (glob.startsWith(".") ? "" : "(?!\\.)")
+            + Pattern.quote(glob).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q");
+    return machine.list(folder).stream()
+        .filter(name -> name.matches(regex))
+        .map(name -> folder + name)
+        .toList();
   }
 
   private static String withoutDash(String path) {
@@ -294,10 +310,6 @@ public record UnitFile(
   private static String unescaped(String part) {
     String text = part.startsWith("\\") ? part : part.substring(1, part.length() - 1);
     return text.replaceAll("\\\\([\"'\\\\ ;])", "$1");
-  }
-
-  private static String unquoted(String word) {
-    return QUOTED.matcher(word).replaceAll("$1$2");
   }
 
   /** The name of the program, without its folder. */

@@ -99,7 +99,7 @@ record UnitObservation(
    */
   private boolean hasSameVariables(String path, EtcdProcess running) throws IOException {
     return unit.environmentFiles().contains(path)
-        && UnitFile.variablesIn(machine.text(path).orElse("")).entrySet().stream()
+        && EnvironmentFile.parse(machine.text(path).orElse("")).entrySet().stream()
             .filter(variable -> !variable.getKey().startsWith(INITIAL_CLUSTER))
             .allMatch(running.launch().variables().entrySet()::contains);
   }
