@@ -576,7 +576,18 @@ public final class EtcdConnection implements AutoCloseable {
 
   /** Whether AuthStatus may be sent. A member of 3.4 crashes if one of 3.5 takes that request. */
   public boolean supportsAuthStatus() {
-    return authStatus.isSupported(this, () -> endpoints().get(preferred.get()));
+    return authStatus.isSupported(this, this::lastAnswered);
+  }
+
+  /** The endpoint that has answered the last request that could go to any member. */
+  Endpoint lastAnswered() {
+    return endpoints().get(preferred.get());
+  }
+
+  /** Sends a request once to this member, without a token. */
+  <Q extends Message, A extends Message> A askWithoutLogin(
+      Endpoint member, MethodDescriptor<Q, A> method, Q request) {
+    return sendOnce(member, method, request, channels.get(member));
   }
 
   public long clusterId() {

@@ -8,20 +8,18 @@ import io.lodestone.api.etcdserverpb.AuthRoleGetRequest;
 import io.lodestone.api.etcdserverpb.AuthRoleListRequest;
 import io.lodestone.api.etcdserverpb.AuthUserGetRequest;
 import io.lodestone.api.etcdserverpb.AuthUserListRequest;
-import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.revisions.StreamItem.RoleState;
 import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.StreamItem.UserState;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The roles of each user and the permissions of each role. They are compared to find out whether a
  * cluster has changed its users or roles. This is for etcd 3.4, which does not report its auth
- * revision. Changes of passwords are not visible, nor whether authentication is on.
+ * revision. {@link AuthProbe} adds passwords, and whether authentication is on.
  */
 public record UserGrants(Map<String, List<String>> users, Map<String, List<Permission>> roles) {
   /**
@@ -36,14 +34,11 @@ public record UserGrants(Map<String, List<String>> users, Map<String, List<Permi
 
   /**
    * Whether users, roles, permissions or authentication of a cluster are no longer those of a copy;
-   * false if the cluster denies access. Up to 3.4, not every change is visible.
+   * false if the cluster denies access.
    */
   public static boolean haveChanged(EtcdConnection cluster, List<SideState> copy) {
     try {
-      Optional<AuthState> state = cluster.authState();
-      return state.isPresent()
-          ? !state.get().equals(AuthState.in(copy))
-          : !of(cluster).equals(of(copy));
+      return new AuthProbe(cluster).read().hasChangedSince(AuthProbe.Reading.of(copy));
     } catch (StoreException e) {
       if (UnavailableException.isAbsence(e)) {
         throw e;

@@ -44,8 +44,8 @@
  *       ClusterRevisionStream}.
  *   <li><b>Keep a watch open.</b> {@link KeyspaceWatch}. Internal: {@code ResumingWatcher}, {@code
  *       WatchRetryPolicy}, {@code WatchFragmentationChoice}.
- *   <li><b>Poll what a watch does not report.</b> {@link UserGrants}. Internal: {@code
- *       ClusterStatePoller}, {@code PolledClusterState}, {@code LeaseTracker}.
+ *   <li><b>Poll what a watch does not report.</b> {@link UserGrants}. Internal: {@code AuthProbe},
+ *       {@code ClusterStatePoller}, {@code PolledClusterState}, {@code LeaseTracker}.
  *   <li><b>Download snapshots.</b> {@link ClusterSnapshotSource}, {@link SnapshotDecoder}, {@link
  *       SnapshotProgress}. Internal: {@code SnapshotCapture}, {@code SnapshotDownload}, {@code
  *       SnapshotDelivery}.

@@ -6,14 +6,13 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.client.AuthProbe;
 import io.lodestone.client.CallFailures;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.client.UserGrants;
-import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.revisions.files.BulkWork;
 import java.time.Clock;
 import java.time.Instant;
@@ -61,7 +60,7 @@ public final class ClusterStatePoller implements Runnable {
   private final FollowOptions options;
   private final Clock clock;
   private final CompactionProbe compactions;
-  private final AuthFingerprint auth;
+  private final AuthProbe auth;
   private final LeaseTracker leases;
   private final Set<Topic> forbidden = Collections.synchronizedSet(EnumSet.noneOf(Topic.class));
 
@@ -92,7 +91,7 @@ public final class ClusterStatePoller implements Runnable {
   private long leaseEpoch = -1;
 
   @GuardedBy("lock")
-  private Optional<String> fingerprint = Optional.empty();
+  private Optional<AuthProbe.Reading> knownAuth = Optional.empty();
 
   @GuardedBy("lock")
   private long authEpoch = -1;
@@ -107,7 +106,7 @@ public final class ClusterStatePoller implements Runnable {
     this.options = options;
     this.clock = clock;
     this.compactions = new CompactionProbe(connection);
-    this.auth = new AuthFingerprint(connection);
+    this.auth = new AuthProbe(connection);
     this.leases = new LeaseTracker(connection, options.leaseRefreshInterval());
     this.member = connection.endpoints().get(0);
   }
@@ -145,10 +144,10 @@ public final class ClusterStatePoller implements Runnable {
     attempt(
         Topic.AUTH,
         () -> {
-          String now = auth.read();
+          AuthProbe.Reading now = auth.read();
           synchronized (lock) {
             authEpoch = epoch;
-            fingerprint = Optional.of(now);
+            knownAuth = Optional.of(now);
           }
         });
   }
@@ -207,14 +206,17 @@ public final class ClusterStatePoller implements Runnable {
       return;
     }
     nextAuthPoll = System.nanoTime() + options.authInterval().toNanos();
-    Optional<String> before;
+    Optional<AuthProbe.Reading> before;
     long epoch;
     synchronized (lock) {
-      before = fingerprint;
+      before = knownAuth;
       epoch = authEpoch;
     }
-    Optional<String> now = before.map(known -> auth.read());
-    if (now.equals(before) || options.ownAuthChanges().getAsBoolean()) {
+    if (before.isEmpty()) {
+      return;
+    }
+    AuthProbe.Reading now = auth.read();
+    if (!now.hasChangedSince(before.get()) || options.ownAuthChanges().getAsBoolean()) {
       return;
     }
     if (authListener.isEmpty()) {
@@ -222,7 +224,7 @@ public final class ClusterStatePoller implements Runnable {
       return;
     }
     synchronized (lock) {
-      fingerprint = epoch == authEpoch ? now : fingerprint;
+      knownAuth = epoch == authEpoch ? Optional.of(now) : knownAuth;
     }
     authListener.get().run();
   }
@@ -270,26 +272,5 @@ public final class ClusterStatePoller implements Runnable {
     }
     connection.dropLogin();
     return !connection.hasCredentials() || refusals.merge(topic, 1, Integer::sum) >= REFUSALS;
-  }
-
-  /**
-   * Returns a string that shows whether users, roles or permissions have changed. From 3.5 on, the
-   * string is the auth revision, which counts every change; on 3.4 the {@link UserGrants}, in which
-   * not every change shows.
-   */
-  private static final class AuthFingerprint {
-    private final EtcdConnection connection;
-
-    AuthFingerprint(EtcdConnection connection) {
-      this.connection = connection;
-    }
-
-    /** Needs the root role if authentication is on. */
-    String read() {
-      return connection
-          .authState()
-          .map(AuthState::toString)
-          .orElseGet(() -> UserGrants.of(connection).toString());
-    }
   }
 }
