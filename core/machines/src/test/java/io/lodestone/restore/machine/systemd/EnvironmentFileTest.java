@@ -115,7 +115,7 @@ final class EnvironmentFileTest {
   void agreesWithSystemdOnRandomText() throws Exception {
     Path files = Files.createDirectory(folder.resolve("environment.d"));
     Map<String, String> parsed = new HashMap<>();
-    for (int seed = 0; seed < 1000; seed++) {
+    for (int seed = 0; seed < 2000; seed++) {
       Random random = new Random(seed);
       StringBuilder text = new StringBuilder();
       for (int line = 0; line < 4; line++) {
