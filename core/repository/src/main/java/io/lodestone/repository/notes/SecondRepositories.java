@@ -27,8 +27,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Opens the second repositories to which lineages were copied, when a reader first meets damage. A
@@ -42,9 +40,6 @@ public final class SecondRepositories implements AutoCloseable {
       Objects.requireNonNull(address);
     }
   }
-
-  private static final Pattern ENDPOINT =
-      Pattern.compile("(?:^minio://|[?&]endpoint=https?://)([^/?&]+)");
 
   private final ObjectStore original;
 
@@ -129,19 +124,10 @@ public final class SecondRepositories implements AutoCloseable {
   /** What a bucket holds must not send this machine's credentials to another server. */
   private ObjectStore open(String address) {
     String here = original.location();
-    if (ObjectStores.isRemote(here)
-        && ObjectStores.isRemote(address)
-        && (!server(address).equals(server(here))
-            || ObjectStores.namesOtherAccount(address, here))) {
+    if (ObjectStores.isRemote(here) && ObjectStores.namesOtherAccount(address, here)) {
       throw new LodestoneException("it is on another server", "specify it explicitly");
     }
     return opened.computeIfAbsent(address, ObjectStores::open);
-  }
-
-  /** The endpoint of a remote address; empty for AWS itself. */
-  private static Optional<String> server(String address) {
-    Matcher endpoint = ENDPOINT.matcher(address);
-    return endpoint.find() ? Optional.of(endpoint.group(1)) : Optional.empty();
   }
 
   private static void addIfCopy(

@@ -146,16 +146,20 @@ public final class ObjectStores {
   }
 
   /**
-   * Whether opening {@code address} would send this machine's credentials to an account or endpoint
-   * that it names, and that {@code known} does not.
+   * Whether opening {@code address} would send this machine's credentials to another server or
+   * account than opening {@code known} does.
    */
   public static boolean namesOtherAccount(String address, String known) {
     Optional<StoreAddress> named = StorageBackends.parse(address);
-    boolean sameBackend = StorageBackends.of(address).equals(StorageBackends.of(known));
+    Optional<StoreAddress> here = StorageBackends.parse(known);
     return named.isPresent()
-        && named
-            .get()
-            .namesOtherAccount(sameBackend ? StorageBackends.parse(known) : Optional.empty());
+        && (!server(named.get()).equals(here.flatMap(ObjectStores::server))
+            || named.get().namesOtherAccount(here));
+  }
+
+  /** The host and port of the endpoint. */
+  private static Optional<String> server(StoreAddress address) {
+    return address.endpoint().map(url -> url.getRawAuthority().toLowerCase(Locale.ROOT));
   }
 
   /** The folder that the address names, if it is on this machine. */

@@ -1,5 +1,6 @@
 package io.lodestone.repository.objects;
 
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
 public interface StoreAddress {
   /** What is put before every object's name: empty, or ending with a slash. */
   String prefix();
+
+  /** The server that the address names; empty if that is left to the provider or the machine. */
+  Optional<URI> endpoint();
 
   /**
    * Returns a function that opens a client, which lists the given number of objects by one request.

@@ -4,6 +4,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.StoreAddress;
 import io.lodestone.repository.objects.VersionCheck;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -20,6 +21,11 @@ record S3Address(BucketAddress bucket, Library library) implements StoreAddress 
   @Override
   public String prefix() {
     return bucket.prefix();
+  }
+
+  @Override
+  public Optional<URI> endpoint() {
+    return bucket.endpoint();
   }
 
   @Override
