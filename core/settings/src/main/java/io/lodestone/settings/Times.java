@@ -2,6 +2,7 @@ package io.lodestone.settings;
 
 import java.time.Clock;
 import java.time.DateTimeException;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -12,6 +13,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeParseException;
+import java.time.format.TextStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +34,8 @@ public final class Times {
       Pattern.compile("([0-9]{1,2})([-/.])([0-9]{1,2})\\2([0-9]{4})");
   private static final Pattern TIME =
       Pattern.compile("([0-9]{1,2}):([0-9]{2})(?::([0-9]{2})(?:[.,]([0-9]{1,9}))?)?(am|pm)?");
-  private static final Pattern WEEKDAY = Pattern.compile("(mon|tue|wed|thu|fri|sat|sun)[a-z]*");
+  private static final List<String> WEEKDAYS =
+      List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
   private static final List<String> MONTHS =
       List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
 
@@ -116,6 +119,7 @@ public final class Times {
     private Optional<Integer> year = Optional.empty();
     private Optional<Integer> month = Optional.empty();
     private Optional<Integer> day = Optional.empty();
+    private Optional<DayOfWeek> weekday = Optional.empty();
 
     Parts(String text) {
       this.text = text;
@@ -135,10 +139,21 @@ public final class Times {
       } else if (month.isPresent() || day.isPresent() || year.isPresent()) {
         throw refused(text, "");
       }
+      weekday.ifPresent(this::requireDateOn);
       if (date.isEmpty() && time.isEmpty()) {
         throw refused(text, "");
       }
       return moment();
+    }
+
+    /** A weekday only confirms a date, as in the output of {@code date}. */
+    private void requireDateOn(DayOfWeek named) {
+      LocalDate given = date.orElseThrow(() -> refused(text, "a weekday needs a date"));
+      if (given.getDayOfWeek() != named) {
+        throw refused(
+            text,
+            given + " is a " + given.getDayOfWeek().getDisplayName(TextStyle.FULL, Locale.ENGLISH));
+      }
     }
 
     private void read(String word, String whole) {
@@ -165,7 +180,9 @@ public final class Times {
         year = once(year, Integer.parseInt(word));
       } else if (word.matches("[0-9]{1,2}")) {
         day = once(day, Integer.parseInt(word));
-      } else if (!WEEKDAY.matcher(word).matches() && !word.equals("at")) {
+      } else if (word.matches("[a-z]{3,}") && WEEKDAYS.contains(word.substring(0, 3))) {
+        weekday = once(weekday, DayOfWeek.of(WEEKDAYS.indexOf(word.substring(0, 3)) + 1));
+      } else if (!word.equals("at")) {
         zone = once(zone, Zones.parse(word).orElseThrow(() -> refused(whole, "")));
       }
     }

@@ -193,6 +193,20 @@ final class ValuesTest {
         .hasMessageStartingWith("'" + text + "' is not a time");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "monday 14:00, a weekday needs a date",
+    "Thu 06:40 UTC, a weekday needs a date",
+    "sunday, a weekday needs a date",
+    "Mon Dec 24 12:24:39 UTC 2026, 2026-12-24 is a Thursday",
+    "friday yesterday 14:00, 2026-12-23 is a Wednesday"
+  })
+  void refusesWeekdayWithoutMatchingDate(String text, String reason) {
+    assertThatThrownBy(() -> times.parse(text))
+        .isInstanceOf(InvalidConfigException.class)
+        .hasMessageEndingWith(reason);
+  }
+
   @Test
   void aTimeThatIsNotPlainIsExplained() {
     assertThat(times.remark("yesterday 14:00"))
