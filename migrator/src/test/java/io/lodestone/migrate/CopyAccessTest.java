@@ -45,6 +45,7 @@ final class CopyAccessTest {
             128,
             true,
             true,
+            false,
             TIMEOUT);
     return new KeyCopy(options, report -> {}).run();
   }

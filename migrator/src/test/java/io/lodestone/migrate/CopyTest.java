@@ -28,6 +28,7 @@ import io.lodestone.sandbox.Workload;
 import io.lodestone.testkit.SecuredEtcd;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +80,21 @@ final class CopyTest {
         128,
         true,
         false,
+        false,
         TIMEOUT);
+  }
+
+  private static KeyCopyOptions deletingExtra(KeyCopyOptions options) {
+    return new KeyCopyOptions(
+        options.source(),
+        options.destination(),
+        options.mapping(),
+        options.checkpointKey(),
+        options.maxTxnOps(),
+        options.leases(),
+        options.once(),
+        true,
+        options.timeout());
   }
 
   private static KeyCopyOptions once(KeyCopyOptions options) {
@@ -91,6 +106,7 @@ final class CopyTest {
         options.maxTxnOps(),
         options.leases(),
         true,
+        options.deleteExtra(),
         options.timeout());
   }
 
@@ -168,7 +184,7 @@ final class CopyTest {
     Move.put(destination, "mine", "stays");
     Move.put(destination, "copy/key/stale", "goes");
     write(3, 200);
-    try (Running copy = new Running(options("key/", "copy/key/"))) {
+    try (Running copy = new Running(deletingExtra(options("key/", "copy/key/")))) {
       try (Workload workload = workload(4)) {
         for (int member = 0; member < 2; member++) {
           awaitWrites(workload, 100);
@@ -209,6 +225,53 @@ final class CopyTest {
   private static KeyCopyReport run(KeyCopyOptions options, Consumer<KeyCopyReport> progress)
       throws InterruptedException {
     return new KeyCopy(options, progress).run();
+  }
+
+  @Test
+  void firstRunReplacesKeysOfDestinationOnlyIfAllowed() throws Exception {
+    List.of("a/new", "a/other", "a/same").forEach(key -> Move.put(source, key, "source"));
+    Move.put(destination, "b/extra", "own");
+    Move.put(destination, "b/other", "own");
+    long before = Move.put(destination, "b/same", "source");
+    KeyCopyOptions options = once(options("a/", "b/"));
+
+    assertThatThrownBy(() -> run(options, report -> {}))
+        .hasMessageContaining("delete 1 key and overwrite 1 key")
+        .hasMessageContaining("b/extra");
+    assertThat(destination.revision()).isEqualTo(before);
+
+    assertThat(run(deletingExtra(options), report -> {}).deletes()).isOne();
+    Move.put(source, "a/other", "changed");
+    assertThat(run(options, report -> {}).puts()).isOne();
+    assertThat(contents(destination, "b/")).isEqualTo(contents(source, "a/"));
+  }
+
+  @Test
+  void checkpointDoesNotCoverAnotherDestinationPrefix() throws Exception {
+    Move.put(source, "a/1", "one");
+    Move.put(destination, "billing/1", "own");
+    assertThat(run(once(options("a/", "b/")), report -> {}).puts()).isOne();
+
+    assertThatThrownBy(() -> run(once(options("a/", "billing/")), report -> {}))
+        .hasMessageContaining("overwrite 1 key");
+
+    assertThat(Move.get(destination, "billing/1")).isEqualTo("own");
+  }
+
+  @Test
+  void continuesFromCheckpointWithoutDestinationPrefix() throws Exception {
+    Move.put(source, "a/1", "changed");
+    Move.put(destination, "b/1", "one");
+    String id = HexFormat.of().toHexDigits(source.clusterId());
+    Move.put(
+        destination,
+        "lodestone/copy/" + id + "/a/",
+        """
+        {"source":"%s","prefix":"a/","revision":1,"complete":true,"leases":false,
+         "writer":"earlier","sequence":2}"""
+            .formatted(id));
+
+    assertThat(run(once(options("a/", "b/")), report -> {}).puts()).isOne();
   }
 
   @Test
@@ -304,6 +367,7 @@ final class CopyTest {
             3,
             false,
             false,
+            false,
             TIMEOUT);
     try (Running copy = new Running(small)) {
       await().atMost(TIMEOUT).until(() -> contents(destination, "large").size() == 5);
@@ -335,6 +399,7 @@ final class CopyTest {
             128,
             true,
             true,
+            false,
             TIMEOUT);
     assertThatThrownBy(() -> run(onto, report -> {}))
         .isInstanceOf(LodestoneException.class)
@@ -349,6 +414,7 @@ final class CopyTest {
             128,
             true,
             true,
+            false,
             TIMEOUT);
     assertThatThrownBy(() -> run(circle, report -> {}))
         .isInstanceOf(LodestoneException.class)

@@ -34,6 +34,11 @@ final class CheckpointedWrites {
   private long modRevision;
   private long transactions;
 
+  /** Fails if a copy must not begin. */
+  interface FirstRunCheck {
+    void run() throws InterruptedException;
+  }
+
   private CheckpointedWrites(EtcdConnection destination, RetryingCalls calls, ByteString key) {
     this.destination = destination;
     this.calls = calls;
@@ -44,19 +49,24 @@ final class CheckpointedWrites {
    * Continues from the checkpoint of an earlier run, which can write no more from now on.
    *
    * @param fresh the checkpoint to begin with if nothing has been copied yet
+   * @param check is run in that case, before anything is written
    */
   static CheckpointedWrites claim(
-      EtcdConnection destination, RetryingCalls calls, ByteString key, CopyCheckpoint fresh)
+      EtcdConnection destination,
+      RetryingCalls calls,
+      ByteString key,
+      CopyCheckpoint fresh,
+      FirstRunCheck check)
       throws InterruptedException {
     CheckpointedWrites writes = new CheckpointedWrites(destination, calls, key);
     do {
-      writes.startAt(fresh);
+      writes.startAt(fresh, check);
     } while (!writes.attempt(writes.guarded(List.of(), writes.checkpoint.value())));
     return writes;
   }
 
   /** Reads the present checkpoint, and continues from it. */
-  private void startAt(CopyCheckpoint fresh) throws InterruptedException {
+  private void startAt(CopyCheckpoint fresh, FirstRunCheck check) throws InterruptedException {
     Optional<KeyValue> found = read();
     modRevision = found.map(KeyValue::getModRevision).orElse(0L);
     CopyCheckpoint there =
@@ -73,7 +83,11 @@ final class CheckpointedWrites {
               "choose another key for the checkpoint")
           .remediedBy(MigrationRemedy.CHECKPOINT_KEY);
     }
-    checkpoint = there.by(run, 0);
+    Optional<CopyCheckpoint> continued = there.continuedAs(fresh);
+    if (continued.isEmpty()) {
+      check.run();
+    }
+    checkpoint = continued.orElse(fresh).by(run, 0);
   }
 
   CopyCheckpoint checkpoint() {

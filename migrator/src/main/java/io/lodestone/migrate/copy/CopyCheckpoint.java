@@ -9,6 +9,8 @@ import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a {@link KeyCopy}, which is stored as a JSON object in a key of the destination.
@@ -16,6 +18,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param source the source's cluster id, in hex
  * @param prefix the prefix of the copied keys at the source
+ * @param toPrefix their prefix at the destination; null in checkpoints of early builds
  * @param revision the source's revision up to which the destination has all changes, if {@code
  *     complete} is true
  * @param complete false while both clusters are compared key by key
@@ -26,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 record CopyCheckpoint(
     String source,
     String prefix,
+    @Nullable String toPrefix,
     long revision,
     boolean complete,
     boolean leases,
@@ -34,8 +38,18 @@ record CopyCheckpoint(
   private static final ObjectMapper JSON =
       JsonMappers.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
-  static CopyCheckpoint none(String source, String prefix, String writer) {
-    return new CopyCheckpoint(source, prefix, 0, false, false, writer, 0);
+  static CopyCheckpoint none(String source, String prefix, String toPrefix) {
+    return new CopyCheckpoint(source, prefix, toPrefix, 0, false, false, "nobody", 0);
+  }
+
+  /** This checkpoint, if its copy has begun to write where {@code fresh} is going to. */
+  Optional<CopyCheckpoint> continuedAs(CopyCheckpoint fresh) {
+    boolean samePlace = toPrefix == null || toPrefix.equals(fresh.toPrefix);
+    return revision > 0 && samePlace
+        ? Optional.of(
+            new CopyCheckpoint(
+                source, prefix, fresh.toPrefix, revision, complete, leases, writer, sequence))
+        : Optional.empty();
   }
 
   static CopyCheckpoint of(ByteString value, String key) {
@@ -68,7 +82,7 @@ record CopyCheckpoint(
 
   /** This checkpoint as write number {@code count} of {@code run}. */
   CopyCheckpoint by(String run, long count) {
-    return new CopyCheckpoint(source, prefix, revision, complete, leases, run, count);
+    return new CopyCheckpoint(source, prefix, toPrefix, revision, complete, leases, run, count);
   }
 
   /**
@@ -76,6 +90,7 @@ record CopyCheckpoint(
    * it if {@code complete} is true, and is getting them otherwise.
    */
   CopyCheckpoint at(long newer, boolean complete, boolean withLeases) {
-    return new CopyCheckpoint(source, prefix, newer, complete, withLeases, writer, sequence);
+    return new CopyCheckpoint(
+        source, prefix, toPrefix, newer, complete, withLeases, writer, sequence);
   }
 }

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies a range of keys into another cluster, and keeps the copy up to date until it is stopped.
- * The first run compares both clusters, key by key, and writes the differences. A later run can
+ * The first run compares both clusters, key by key, and writes the differences. It refuses to
+ * delete or overwrite keys unless {@link KeyCopyOptions#deleteExtra} allows that. A later run can
  * continue from the checkpoint that the destination stores. It compares the clusters again only if
  * necessary, for example if the source has compacted changes after the checkpoint. Used once;
  * {@link #stop} may be called from any thread.
@@ -118,6 +119,7 @@ public final class KeyCopy {
     String id = String.format(Locale.ROOT, "%016x", source.clusterId());
     ByteString from = options.mapping().from();
     String prefix = from.isValidUtf8() ? from.toStringUtf8() : KeyText.of(from);
+    CopyCheckpoint fresh = CopyCheckpoint.none(id, prefix, KeyText.of(options.mapping().to()));
     checkpointKey =
         options
             .checkpointKey()
@@ -131,9 +133,21 @@ public final class KeyCopy {
     }
     requireApart();
     writes =
-        CheckpointedWrites.claim(
-            destination, calls, checkpointKey, CopyCheckpoint.none(id, prefix, "nobody"));
+        CheckpointedWrites.claim(destination, calls, checkpointKey, fresh, this::requireNoLoss);
     batcher = new TxnBatcher(writes, options.maxTxnOps());
+  }
+
+  /** Fails if a first run would destroy keys of the destination, and that is not allowed. */
+  private void requireNoLoss() throws InterruptedException {
+    if (options.deleteExtra()) {
+      return;
+    }
+    awaited = Optional.of("the destination's keys to be checked");
+    new ExistingKeys(options, checkpointKey)
+        .requireUnharmed(
+            KeyPages.moving(source, calls, options.mapping().here()),
+            KeyPages.moving(destination, calls, options.mapping().there()),
+            () -> stopped);
   }
 
   /** Fails if the copy would write into the keys that it copies, since it would never end. */

@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param maxTxnOps how many operations a transaction may have at the destination
  * @param leases whether copied keys get leases, which live as long as those of the source
  * @param once whether to end as soon as both sides are equal, and not to follow further changes
+ * @param deleteExtra whether a first run may delete or overwrite the keys that the destination has
+ *     below its prefix; otherwise it refuses
  * @param timeout how long the destination may be unavailable
  */
 public record KeyCopyOptions(
@@ -23,4 +25,5 @@ public record KeyCopyOptions(
     int maxTxnOps,
     boolean leases,
     boolean once,
+    boolean deleteExtra,
     Duration timeout) {}

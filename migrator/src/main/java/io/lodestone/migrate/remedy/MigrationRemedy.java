@@ -52,6 +52,8 @@ public enum MigrationRemedy implements Remedy {
   CHECKPOINT_KEY,
   /** Set the size of a copy's transactions. */
   MAX_TXN_OPS,
+  /** Let a copy delete or overwrite the destination's keys. */
+  DELETE_EXTRA,
   /** Choose the prefix at the destination. */
   DESTINATION_PREFIX,
   /** Take the v2 keys over again, replacing those of an earlier run. */

@@ -33,6 +33,7 @@ final class MigrationRemedies {
       case CLUSTER_TOKEN -> "--to-initial-cluster-token";
       case LARGER_HEAP -> "LODESTONE_JAVA_OPTS=-Xmx2g";
       case CHECKPOINT_KEY -> "--checkpoint-key";
+      case DELETE_EXTRA -> "--delete-extra";
       case MAX_TXN_OPS -> "--max-txn-ops";
       case DESTINATION_PREFIX -> "--to-prefix";
       case V2_AGAIN -> "--again";

@@ -90,6 +90,13 @@ public final class MigrateCopyCommand implements Callable<Integer> {
               + " command keeps their leases alive")
   private boolean withoutLeases;
 
+  @Option(
+      names = "--delete-extra",
+      description =
+          "let the first run delete or overwrite the keys that the destination has under"
+              + " --to-prefix; by default it refuses")
+  private boolean deleteExtra;
+
   @Option(names = "--once", description = "sync once and exit")
   private boolean once;
 
@@ -111,6 +118,7 @@ public final class MigrateCopyCommand implements Callable<Integer> {
             (int) Math.min(maxTxnOps, Integer.MAX_VALUE),
             !withoutLeases,
             once,
+            deleteExtra,
             timeout);
     KeyCopyReport report;
     try (ProgressDisplay bar = ProgressDisplay.of("copy", " revisions", 1)) {
