@@ -20,7 +20,7 @@ import java.util.Optional;
  *     limit
  * @param writer how objects are written to the repository
  * @param copyTo the second repository; present if {@link ScheduledTask#COPY} is scheduled
- * @param keep what {@link ScheduledTask#EXPIRE} keeps; present if that task is scheduled
+ * @param retention what {@link ScheduledTask#EXPIRE} keeps
  * @param quotaBytes the members' {@code --quota-backend-bytes}, for {@link ScheduledTask#INSPECT}
  * @param reclaimPercent the share of the quota at which {@link ScheduledTask#RECLAIM} acts
  * @param comparesSnapshots whether each new snapshot is compared with the backup before it
@@ -43,7 +43,7 @@ public record ClusterSettings(
     Optional<Double> uploadBytesPerSecond,
     Optional<RepositorySettings> copyTo,
     Map<ScheduledTask, Schedule> schedules,
-    Optional<RetentionPolicy> keep,
+    KeepSetting retention,
     long quotaBytes,
     int reclaimPercent,
     boolean comparesSnapshots,
@@ -59,47 +59,9 @@ public record ClusterSettings(
     schedules = Map.copyOf(schedules);
   }
 
-  /** Settings that leave earlier lineages alone, and drill without stock etcd. */
-  public ClusterSettings(
-      String name,
-      ClientOptions source,
-      Optional<ByteString> prefix,
-      RepositorySettings repository,
-      FlushPolicy flush,
-      WriterSettings writer,
-      Optional<Double> uploadBytesPerSecond,
-      Optional<RepositorySettings> copyTo,
-      Map<ScheduledTask, Schedule> schedules,
-      Optional<RetentionPolicy> keep,
-      long quotaBytes,
-      int reclaimPercent,
-      boolean comparesSnapshots,
-      FileSelection files,
-      NotifySettings notifications,
-      Optional<DeletionPolicy> deletions,
-      Optional<ClientOptions> movesTo) {
-    this(
-        name,
-        source,
-        prefix,
-        repository,
-        flush,
-        writer,
-        uploadBytesPerSecond,
-        copyTo,
-        schedules,
-        keep,
-        quotaBytes,
-        reclaimPercent,
-        comparesSnapshots,
-        files,
-        notifications,
-        deletions,
-        movesTo,
-        false,
-        Optional.empty(),
-        Optional.empty(),
-        true);
+  /** The policy by which backups expire; empty if nothing expires. */
+  public Optional<RetentionPolicy> keep() {
+    return retention.policy();
   }
 
   /** The settings once the clients have moved: the source is now where they may move back to. */
@@ -114,7 +76,7 @@ public record ClusterSettings(
         uploadBytesPerSecond,
         copyTo,
         schedules,
-        keep,
+        retention,
         quotaBytes,
         reclaimPercent,
         comparesSnapshots,

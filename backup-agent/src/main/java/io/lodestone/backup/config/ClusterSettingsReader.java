@@ -31,7 +31,6 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.repository.RepositoryReference;
-import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.ObjectStores;
@@ -97,7 +96,7 @@ final class ClusterSettingsReader {
     Optional<Double> baseUploadRate =
         group.value(BASE_UPLOAD_RATE.key(), text -> (double) SettingValues.size(text));
     Map<ScheduledTask, Schedule> schedules = schedules(group);
-    Optional<RetentionPolicy> keep = keep(group);
+    KeepSetting keep = KeepSetting.read(group);
     long quotaBytes = group.value(QUOTA_BYTES.key(), SettingValues::size).orElse(DEFAULT_QUOTA);
     int reclaimPercent =
         group.value(RECLAIM_ABOVE.key(), SettingValues::percent).orElse(RECLAIM_PERCENT);
@@ -173,10 +172,6 @@ final class ClusterSettingsReader {
 
   static Optional<ByteString> prefix(SettingsGroup group) {
     return group.value(PREFIX.key(), ClusterSettingsReader::parsePrefix);
-  }
-
-  static Optional<RetentionPolicy> keep(SettingsGroup group) {
-    return group.values(KEEP.key(), RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
   }
 
   static boolean expiresPredecessors(SettingsGroup group) {

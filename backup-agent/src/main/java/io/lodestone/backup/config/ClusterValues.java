@@ -67,7 +67,12 @@ public final class ClusterValues {
 
   /** The retention policy; empty if nothing expires. */
   public static Optional<RetentionPolicy> keep(AgentSettings.Cluster cluster) {
-    return cluster.read(ClusterSettingsReader::keep);
+    return cluster.read(KeepSetting::read).policy();
+  }
+
+  /** Why nothing expires, if the retention policy has an unsafe rule. */
+  public static Optional<KeepSetting.Suspension> keepSuspension(AgentSettings.Cluster cluster) {
+    return cluster.read(KeepSetting::read).suspension();
   }
 
   public static boolean expiresPredecessors(AgentSettings.Cluster cluster) {

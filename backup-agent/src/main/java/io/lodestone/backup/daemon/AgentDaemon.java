@@ -250,6 +250,14 @@ public final class AgentDaemon implements AutoCloseable {
 
   @GuardedBy("lock")
   private void add(ClusterSettings plan) {
+    plan.retention()
+        .suspension()
+        .ifPresent(
+            found ->
+                LOG.atError()
+                    .addKeyValue("cluster", plan.name())
+                    .addKeyValue("reason", found.text() + "; " + found.hint())
+                    .log("the retention policy is suspended"));
     FollowOptions follow = FollowOptions.in(config.spoolDirectory());
     ClusterWorker worker =
         new ClusterWorker(

@@ -239,8 +239,8 @@ final class TaskActions {
   }
 
   void expire(long clusterId) throws IOException {
+    plan.retention().requireSafe();
     try (Repository repository = open()) {
-
       Lineage current = newest(repository, clusterId);
       RetentionPolicy keep = plan.keep().orElseThrow();
       report(repository.expire(current, keep, clock));

@@ -246,6 +246,8 @@ public record BackupStatus(
               "test that it can be restored",
               List.of(RepositoryRemedy.RUN_DRILL)));
     }
+    ClusterValues.keepSuspension(cluster)
+        .ifPresent(found -> warnings.add(remark(found.text(), found.hint())));
     CertificateExpiry.warnings(
             cluster.source().tls().certificateFile(), cluster.source().tls().caFile(), now)
         .forEach(text -> warnings.add(remark(text, CertificateExpiry.HINT)));

@@ -81,6 +81,25 @@ final class ScheduledInspectionsTest {
   }
 
   @Test
+  void backsUpButExpiresNothingWithUnsafeRetentionRule() throws Exception {
+    String others =
+        "keep: [1 base, monthly for 12m], schedules: {expire: %s}".formatted(EVERY_SECOND);
+    String labels = "{cluster=\"prod\",task=\"expire\"}";
+    try (EtcdCluster source = start(1);
+        RunningDaemon agent =
+            new RunningDaemon(
+                folder, "agent", "clusters:", cluster("prod", endpoints(source), others))) {
+      agent.awaitDurable("prod", 1);
+      source.etcdctl("put", "key", "value");
+
+      agent.awaitDurable("prod", 2);
+      agent.awaitMetric("lodestone_agent_task_failures_total" + labels, 3);
+      assertThat(agent.metric("lodestone_agent_task_success_timestamp_seconds" + labels).orElse(0))
+          .isZero();
+    }
+  }
+
+  @Test
   void findingsReachMetricsAndRepositoryAsTheSettingsSay() throws Exception {
     String others =
         "keep: any point for 1 h, copy-to: %s, schedules: {inspect: %2$s, expire: %2$s, copy: %2$s}"

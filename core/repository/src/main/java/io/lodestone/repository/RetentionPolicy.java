@@ -49,6 +49,9 @@ public record RetentionPolicy(Duration anyPoint, List<Rule> rules, int bases) {
   private static final Pattern CALENDAR =
       Pattern.compile("([0-9]{1,5}) ?(?:(months?)|y(?:ears?)?)\\b");
 
+  /** Go and etcd write minutes so, but other backup programs write months so. */
+  private static final Pattern BARE_M = Pattern.compile("(?<![a-zµμ])m(?![a-z])");
+
   public RetentionPolicy {
     if (anyPoint.isNegative()) {
       throw new IllegalArgumentException("any point for " + anyPoint);
@@ -60,15 +63,36 @@ public record RetentionPolicy(Duration anyPoint, List<Rule> rules, int bases) {
     this(anyPoint, rules, 0);
   }
 
-  /** Keeps the point at the end of each period, for the time {@code keptFor}. */
-  public record Rule(Every every, Duration keptFor) {}
+  /**
+   * Keeps the point at the end of each period, for the time {@code keptFor}. A time that is shorter
+   * than the period is refused, since such a rule would regularly keep nothing.
+   */
+  public record Rule(Every every, Duration keptFor) {
+    public Rule {
+      if (keptFor.compareTo(every.period) < 0) {
+        throw new UnsafeRetentionException(
+            "the rule '" + every.keptFor(keptFor) + "' is shorter than its period",
+            "write at least '" + every.keptFor(every.period) + "'");
+      }
+    }
+  }
 
   /** A period of the calendar, in UTC. */
   public enum Every {
-    HOURLY,
-    DAILY,
-    WEEKLY,
-    MONTHLY;
+    HOURLY(Duration.ofHours(1)),
+    DAILY(Duration.ofDays(1)),
+    WEEKLY(Duration.ofDays(7)),
+    MONTHLY(Duration.ofDays(31));
+
+    private final Duration period;
+
+    Every(Duration period) {
+      this.period = period;
+    }
+
+    private String keptFor(Duration time) {
+      return name().toLowerCase(Locale.ROOT) + " for " + text(time);
+    }
 
     /** The newest beginning of such a period at or before {@code time}. */
     Instant turnBefore(Instant time) {
@@ -82,7 +106,12 @@ public record RetentionPolicy(Duration anyPoint, List<Rule> rules, int bases) {
     }
   }
 
-  /** Parses the text of a policy; {@code keep:} may precede it. Anything else is refused. */
+  /**
+   * Parses the text of a policy; {@code keep:} may precede it. Anything else is refused.
+   *
+   * @throws UnsafeRetentionException if a rule has the unit {@code m}, or is shorter than its
+   *     period
+   */
   public static RetentionPolicy parse(String words) {
     String clauses = words.toLowerCase(Locale.ROOT).strip().replaceFirst("^keep\\s*:", "");
     return Arrays.stream(BETWEEN.split(clauses, -1))
@@ -127,9 +156,20 @@ public record RetentionPolicy(Duration anyPoint, List<Rule> rules, int bases) {
             .replaceAll(
                 found ->
                     Long.parseLong(found.group(1)) * (found.group(2) != null ? 31 : 366) + " d");
-    return Durations.parse(inDays)
-        .filter(time -> time.compareTo(Duration.ZERO) > 0)
-        .orElseThrow(() -> unreadable(clause));
+    Duration time =
+        Durations.parse(inDays)
+            .filter(found -> found.compareTo(Duration.ZERO) > 0)
+            .orElseThrow(() -> unreadable(clause));
+    if (BARE_M.matcher(counted).find()) {
+      throw new UnsafeRetentionException(
+          "in the rule '" + clause.strip() + "', 'm' could mean minutes or months",
+          "write 'months' or 'min'");
+    }
+    return time;
+  }
+
+  private static String text(Duration time) {
+    return Durations.text(time).replaceFirst(" m$", " min");
   }
 
   private static InvalidConfigException unreadable(String clause) {
@@ -146,11 +186,10 @@ public record RetentionPolicy(Duration anyPoint, List<Rule> rules, int bases) {
   public String text() {
     List<String> words = new ArrayList<>();
     if (!anyPoint.isZero()) {
-      words.add("any point for " + Durations.text(anyPoint));
+      words.add("any point for " + text(anyPoint));
     }
     for (Rule rule : rules) {
-      String every = rule.every().name().toLowerCase(Locale.ROOT);
-      words.add(every + " for " + Durations.text(rule.keptFor()));
+      words.add(rule.every().keptFor(rule.keptFor()));
     }
     if (bases > 0) {
       words.add(bases + (bases == 1 ? " base" : " bases"));

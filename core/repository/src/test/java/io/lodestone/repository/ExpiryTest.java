@@ -104,7 +104,14 @@ final class ExpiryTest {
     List<Rule> rules = new ArrayList<>();
     for (Every every : Every.values()) {
       if (random.nextBoolean()) {
-        rules.add(new Rule(every, Duration.ofHours(1 + random.nextInt(1000))));
+        int periodHours =
+            switch (every) {
+              case HOURLY -> 1;
+              case DAILY -> 24;
+              case WEEKLY -> 7 * 24;
+              case MONTHLY -> 31 * 24;
+            };
+        rules.add(new Rule(every, Duration.ofHours(random.nextInt(periodHours, 1001))));
       }
     }
     return new RetentionPolicy(Duration.ofHours(random.nextInt(72)), rules, random.nextInt(4));

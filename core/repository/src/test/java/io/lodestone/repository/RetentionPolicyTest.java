@@ -32,7 +32,7 @@ final class RetentionPolicyTest {
 
   @Test
   void timesAreReadAsEverywhere() {
-    assertThat(RetentionPolicy.parse("any point for 1h30m").anyPoint())
+    assertThat(RetentionPolicy.parse("any point for 1h30min").anyPoint())
         .isEqualTo(Duration.ofMinutes(90));
     assertThat(RetentionPolicy.parse("any point for 2\u00a0weeks").anyPoint())
         .isEqualTo(Duration.ofDays(14));
@@ -51,7 +51,7 @@ final class RetentionPolicyTest {
   void partsAreJoinedAsPeopleJoinThem() {
     RetentionPolicy both = RetentionPolicy.parse("any point for 90 min, 7 bases");
     assertThat(RetentionPolicy.parse("any point for 1 hour and 30 min and 7 snapshots"))
-        .isEqualTo(RetentionPolicy.parse("7 backups; any point for 1h30m"))
+        .isEqualTo(RetentionPolicy.parse("7 backups; any point for 1h30min"))
         .isEqualTo(both);
   }
 
@@ -69,7 +69,8 @@ final class RetentionPolicyTest {
       List<Rule> rules =
           random
               .ints(random.nextInt(4), 0, Every.values().length)
-              .mapToObj(every -> new Rule(List.of(Every.values()).get(every), some(random)))
+              .mapToObj(
+                  every -> new Rule(List.of(Every.values()).get(every), some(random).plusDays(31)))
               .toList();
       RetentionPolicy policy = new RetentionPolicy(some(random), rules, random.nextInt(40));
       assertThat(RetentionPolicy.parse(policy.text())).as(policy.text()).isEqualTo(policy);
@@ -78,8 +79,12 @@ final class RetentionPolicyTest {
 
   private static Duration some(Random random) {
     Duration unit =
-        List.of(Duration.ofDays(1), Duration.ofHours(1), Duration.ofMillis(1))
-            .get(random.nextInt(3));
+        List.of(
+                Duration.ofDays(1),
+                Duration.ofHours(1),
+                Duration.ofMinutes(1),
+                Duration.ofMillis(1))
+            .get(random.nextInt(4));
     return unit.multipliedBy(1 + random.nextInt(5_000));
   }
 
@@ -104,6 +109,37 @@ final class RetentionPolicyTest {
     assertThatThrownBy(() -> RetentionPolicy.parse(words))
         .isInstanceOf(LodestoneException.class)
         .hasMessageContaining("is not a retention rule");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "monthly for 12m",
+        "any point for 6 M",
+        "hourly for 120m",
+        "7 bases, daily for 1y 6m",
+        "any point for 2m15d"
+      })
+  void refusesUnitThatMeansMinutesOrMonths(String words) {
+    assertThatThrownBy(() -> RetentionPolicy.parse(words))
+        .isInstanceOf(UnsafeRetentionException.class)
+        .hasMessageContaining("minutes or months");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"hourly for 59 min", "daily for 7 h", "weekly for 4 d", "monthly for 30 d"})
+  void refusesRuleShorterThanItsPeriod(String words) {
+    assertThatThrownBy(() -> RetentionPolicy.parse(words))
+        .isInstanceOf(UnsafeRetentionException.class)
+        .hasMessage("the rule '" + words + "' is shorter than its period");
+  }
+
+  @Test
+  void acceptsRuleAsLongAsItsPeriod() {
+    String words = "hourly for 1 h, daily for 1 d, weekly for 7 d, monthly for 31 d";
+
+    assertThat(RetentionPolicy.parse(words).text()).isEqualTo(words);
   }
 
   @Test

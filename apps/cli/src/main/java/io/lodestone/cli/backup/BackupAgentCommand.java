@@ -108,6 +108,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
     }
     if (check) {
       AgentConfig settings = file.read();
+      settings.clusters().forEach(plan -> plan.retention().requireSafe());
       WritableFolders.require(settings);
       print(settings);
       return ExitCodes.DONE;

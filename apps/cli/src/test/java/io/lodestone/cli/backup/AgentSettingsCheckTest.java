@@ -56,6 +56,22 @@ final class AgentSettingsCheckTest {
   }
 
   @Test
+  void refusesUnsafeRetentionRule() throws Exception {
+    String[] check =
+        check(
+            "clusters:",
+            "  prod:",
+            "    source: {endpoints: a}",
+            "    repository: " + folder.resolve("repository"),
+            "    keep: monthly for 12m");
+
+    Cli.Outcome outcome = Cli.run(check);
+
+    assertThat(outcome.exitCode()).isEqualTo(2);
+    assertThat(outcome.err()).contains("minutes or months");
+  }
+
+  @Test
   void aFolderThatCannotBeWrittenIsNamed() throws Exception {
     Path file = Files.createFile(folder.resolve("file"));
     Cli.Outcome outcome =
