@@ -31,6 +31,8 @@ import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.leases.LaterLog;
+import io.lodestone.restore.users.Passwords;
+import io.lodestone.restore.users.UserHistory;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -69,6 +71,9 @@ public final class BackupRepository extends RestoreSource {
   private boolean recording = true;
   private UnaryOperator<SnapshotArchive> archives = UnaryOperator.identity();
   private boolean checksSnapshotHash = true;
+  private boolean keepsPasswords;
+  private boolean passwordsPlanned;
+  private Optional<String> passwordsDigest = Optional.empty();
 
   BackupRepository(String address) {
     this.address = address;
@@ -96,6 +101,25 @@ public final class BackupRepository extends RestoreSource {
   @Internal
   public BackupRepository endingWith(Complete end) {
     return with(copy -> copy.earlierEnd = Optional.of(end));
+  }
+
+  /**
+   * A full restore keeps the present passwords that a plan has chosen for all members, or fails.
+   *
+   * @param digest their {@link Passwords#digest}; empty to keep none
+   */
+  @Internal
+  public BackupRepository withPlannedPasswords(Optional<String> digest) {
+    return with(
+        copy -> {
+          copy.passwordsPlanned = true;
+          copy.passwordsDigest = digest;
+        });
+  }
+
+  @Override
+  RestoreSource forFullRestore() {
+    return with(copy -> copy.keepsPasswords = true);
   }
 
   /** Chooses only among the lineages of this cluster, if one is given. */
@@ -235,7 +259,8 @@ public final class BackupRepository extends RestoreSource {
   }
 
   @Override
-  RestorePreview preview(RecoveryTarget point, RestoreListener listener) throws IOException {
+  RestorePreview preview(RecoveryTarget point, RestoreListener listener)
+      throws IOException, InterruptedException {
     try (Repository repository = openToRead(listener::warning)) {
       RepositorySource history = resolve(repository, point);
       RestorePlan reads = atPoint(history::plan);
@@ -247,6 +272,11 @@ public final class BackupRepository extends RestoreSource {
                   range -> range.firstRevision() <= revision && revision <= range.lastRevision());
       Optional<DrillProof> proof = repository.lastProof(history.lineage());
       LaterLineages.warning(repository, history.lineage()).ifPresent(listener::lineageReplaced);
+      if (listener.wantsUsers()) {
+        BackupPoint found =
+            new BackupPoint(history.lineage(), revision, repository.tail(history.lineage()));
+        Passwords unused = keptPasswords(repository, found, listener);
+      }
       return new RestorePreview(
           revision, Optional.of(new RestorePreview.Backup(reads, intact, verdict, proof)));
     }
@@ -299,12 +329,20 @@ public final class BackupRepository extends RestoreSource {
               : history.until().orElseGet(() -> tail.orElseThrow().revision());
       BackupPoint found = new BackupPoint(history.lineage(), revision, tail);
       Runnable bytes = listener.wantsBytes() ? byteReporter(history, reads, listener) : () -> {};
-      RevisionStream stream = atPoint(() -> history.openAtBase(Reason.INITIAL));
+      Passwords kept = keepsPasswords ? keptPasswords(view, found, listener) : Passwords.NONE;
+      RevisionStream stream = kept.applyTo(atPoint(() -> history.openAtBase(Reason.INITIAL)));
       return new OpenedSource(stream, listener, new Opened(repository, view, found, bytes, cache));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | InterruptedException | RuntimeException e) {
       repository.close();
       throw e;
     }
+  }
+
+  private Passwords keptPasswords(Repository view, BackupPoint point, RestoreListener listener)
+      throws IOException, InterruptedException {
+    UserHistory users =
+        new UserHistory(view, point.lineage(), point.revision(), point.leftOutRevisions());
+    return passwordsPlanned ? users.keptAsPlanned(passwordsDigest) : users.compare(listener);
   }
 
   @Override
@@ -450,6 +488,9 @@ public final class BackupRepository extends RestoreSource {
     copy.recording = recording;
     copy.archives = archives;
     copy.checksSnapshotHash = checksSnapshotHash;
+    copy.keepsPasswords = keepsPasswords;
+    copy.passwordsPlanned = passwordsPlanned;
+    copy.passwordsDigest = passwordsDigest;
     change.accept(copy);
     return copy;
   }

@@ -13,6 +13,7 @@ import io.lodestone.restore.keys.KeyNotFoundException;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.restore.users.RecordedUsers;
+import io.lodestone.restore.users.UserChanges;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.leases.HolderChanges;
@@ -153,9 +154,12 @@ public final class Restore {
     }
   }
 
-  /** Restores everything, as the data of a new cluster or as a snapshot file. */
+  /**
+   * Restores everything, as the data of a new cluster or as a snapshot file. From a repository,
+   * users with the root role {@linkplain UserChanges keep their present passwords}.
+   */
   public FullRestore into(RestoreTarget target) {
-    return new FullRestore(this, target);
+    return new FullRestore(withSource(source.forFullRestore()), target);
   }
 
   /** Restores only these keys, into a running cluster. */
@@ -207,9 +211,10 @@ public final class Restore {
     return Interrupts.checked(() -> source.members(point, listener));
   }
 
-  /** Returns the users at the point. Reads only the beginning of a base. */
+  /** Returns the users that a full restore writes. Reads only the beginnings of bases. */
   public RecordedUsers recordedUsers() throws IOException, InterruptedException {
-    try (OpenedSource opened = Interrupts.checked(() -> open(Optional.empty()))) {
+    Restore full = withSource(source.forFullRestore());
+    try (OpenedSource opened = Interrupts.checked(() -> full.open(Optional.empty()))) {
       return RecordedUsers.read(opened);
     }
   }

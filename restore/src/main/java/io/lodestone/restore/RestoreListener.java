@@ -2,6 +2,7 @@ package io.lodestone.restore;
 
 import io.lodestone.repository.V2Note;
 import io.lodestone.restore.keys.KeyDifference;
+import io.lodestone.restore.users.UserChanges;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -54,6 +55,19 @@ public interface RestoreListener {
 
   /** Reports the leased keys whose holder changed after the point of a finished restore, if any. */
   default void holdersCompared(HolderChanges changes) {}
+
+  /**
+   * Returns whether to call {@link #usersCompared} for the newest point too, which costs reading
+   * the beginning of its base twice.
+   */
+  default boolean wantsUsers() {
+    return false;
+  }
+
+  /** Reports what a full restore from a repository does to the users, before it writes. */
+  default void usersCompared(UserChanges changes) {
+    changes.differences().forEach(this::warning);
+  }
 
   /** Reports that the backed-up cluster had v2 keys, which a finished restore lacks. */
   default void v2KeysLeftOut() {

@@ -106,6 +106,11 @@ public abstract class RestoreSource {
       RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
       throws IOException, InterruptedException;
 
+  /** Returns this source with the passwords that a full restore gives its users. */
+  RestoreSource forFullRestore() {
+    return this;
+  }
+
   /** Returns whether {@link #open} has a use for a folder of downloads. */
   boolean keepsDownloads() {
     return false;

@@ -90,6 +90,7 @@ public record RecoveryPlan(
    * @param stateAt a time at which the cluster had that state
    * @param lostRevisions how many later revisions the source has
    * @param knownUntil the time of the source's newest revision; nothing is known of later writes
+   * @param keptPasswords the digest of the present passwords that replace those of this state
    */
   public record Point(
       String source,
@@ -97,7 +98,23 @@ public record RecoveryPlan(
       long revision,
       Instant stateAt,
       long lostRevisions,
-      Instant knownUntil) {
+      Instant knownUntil,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> keptPasswords) {
+    /** A state with its own passwords. */
+    public Point(
+        String source,
+        Optional<String> lineage,
+        long revision,
+        Instant stateAt,
+        long lostRevisions,
+        Instant knownUntil) {
+      this(source, lineage, revision, stateAt, lostRevisions, knownUntil, Optional.empty());
+    }
+
+    Point withKeptPasswords(Optional<String> digest) {
+      return new Point(source, lineage, revision, stateAt, lostRevisions, knownUntil, digest);
+    }
+
     /**
      * The mark with which the backup ended, if this was its newest point. Members that are restored
      * later read only that far, or they could start with other users and leases than the first.
@@ -130,6 +147,7 @@ public record RecoveryPlan(
             + point.revision()
             + "-"
             + newRevision
+            + point.keptPasswords().map(digest -> "-" + digest).orElse("")
             + (raisesRaftIndex() ? "-raised" : "")
             + (dropsLeasedKeys() ? "-unleased" : ""),
         members);

@@ -215,7 +215,7 @@ public final class RecoveryPlanner {
    */
   Planned propose(Request request, RecoverySource.Offer offer, Optional<RecoveryPlan> unstarted)
       throws IOException, InterruptedException {
-    RecoveryPlan.Point point = offer.point();
+    RecoveryPlan.Point point = source.planUsers(offer.point());
     Map<Host, Survey> surveys = surveyor.plan(point, Optional.empty());
     Optional<List<MemberSpec>> named = request.members();
     OldClusterCheck check = check(surveys, point, named.orElse(List.of()));
@@ -268,6 +268,7 @@ public final class RecoveryPlanner {
     return earlier.point().lineage().isPresent()
         && fresh.point().endOfBackup().stream()
             .allMatch(end -> earlier.point().endOfBackup().equals(Optional.of(end)))
+        && earlier.point().keptPasswords().equals(fresh.point().keptPasswords())
         && earlier.members().equals(fresh.members())
         && earlier.dropsLeasedKeys() == fresh.dropsLeasedKeys()
         && earlier.newRevision() >= fresh.newRevision();

@@ -150,6 +150,13 @@ public abstract class RecoverySource implements AutoCloseable {
         && member.get().supersedes(environment.readAuthState(data(point)));
   }
 
+  /**
+   * Reports what a new plan does to the users, and returns its point with the passwords that stay.
+   */
+  RecoveryPlan.Point planUsers(RecoveryPlan.Point point) throws IOException, InterruptedException {
+    return point;
+  }
+
   /** Whether the cluster of a point has authentication on. */
   boolean requiresLogin(RecoveryPlan.Point point, Environment environment)
       throws IOException, InterruptedException {

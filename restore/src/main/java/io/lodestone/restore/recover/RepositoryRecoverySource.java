@@ -48,6 +48,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.users.UserHistory;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
@@ -199,6 +200,13 @@ public final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
+  RecoveryPlan.Point planUsers(RecoveryPlan.Point point) throws IOException, InterruptedException {
+    UserHistory users =
+        new UserHistory(repository(), lineageOf(point), point.revision(), point.lostRevisions());
+    return point.withKeptPasswords(users.compare(listener).digest());
+  }
+
+  @Override
   public boolean omitsV2Keys(RecoveryPlan.Point point) throws IOException {
     return V2Note.read(repository().source(lineageOf(point)).notes()).hasKeys();
   }
@@ -290,7 +298,8 @@ public final class RepositoryRecoverySource extends RecoverySource {
                     point.revision(),
                     point.stateAt(),
                     tail.revision() - point.revision(),
-                    tail.at()))
+                    tail.at(),
+                    point.keptPasswords()))
         .orElse(point);
   }
 
@@ -383,6 +392,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
         RestoreSource.repository(location.address())
             .withKeyset(location.keyset())
             .withLineage(point.lineage().orElseThrow())
+            .withPlannedPasswords(point.keptPasswords())
             .withoutRecording();
     backup = point.endOfBackup().map(backup::endingWith).orElse(backup);
     return PointData.in(
