@@ -47,6 +47,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -210,6 +211,7 @@ final class ClusterWorker {
         plan.files().isEmpty() && !recorder.isNeededFor(plan.files())
             ? Optional.empty()
             : Optional.of(FileKeeper.repeat(Duration.ZERO, () -> keepFiles(recorder, keeper)));
+    keeping.ifPresent(timer -> onNewPassword(timer, () -> keepFiles(recorder, keeper)));
     ScheduledExecutorService certificates =
         Executors.newSingleThreadScheduledExecutor(
             Threads.daemons("agent-" + plan.name() + "-certificates"));
@@ -238,6 +240,28 @@ final class ClusterWorker {
       keeping.ifPresent(ScheduledExecutorService::shutdownNow);
       certificates.shutdownNow();
     }
+  }
+
+  /**
+   * A new password reaches the backup within seconds. Its file must be kept as soon, or a recovered
+   * agent would get the old one and could not log in.
+   */
+  private void onNewPassword(ScheduledExecutorService timer, Runnable task) {
+    plan.source()
+        .credentials()
+        .ifPresent(
+            login -> {
+              AtomicReference<String> last = new AtomicReference<>(login.password());
+              PeriodicTasks.withFixedDelay(
+                  timer,
+                  ASK_EVERY,
+                  () -> {
+                    String now = login.password();
+                    if (!now.equals(last.getAndSet(now))) {
+                      task.run();
+                    }
+                  });
+            });
   }
 
   /** Notifies once a day, and ends the alert soon after a renewal. */

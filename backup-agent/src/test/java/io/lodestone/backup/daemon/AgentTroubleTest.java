@@ -2,6 +2,7 @@ package io.lodestone.backup.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
@@ -9,10 +10,14 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.backup.StopCondition;
 import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
@@ -244,6 +249,49 @@ class AgentTroubleTest {
         agent.awaitState("prod", "writing");
       }
     }
+  }
+
+  @Test
+  void keepsNewPasswordFileWithinSeconds() throws Exception {
+    Path password = Files.writeString(folder.resolve("password"), "first\n");
+    Keyset keyset = Keyset.generate();
+    Path backup = folder.resolve("repository");
+    try (EtcdCluster source = start("source");
+        RunningDaemon agent =
+            new RunningDaemon(
+                folder,
+                "agent",
+                "clusters:",
+                "  prod:",
+                "    source:",
+                "      endpoints: " + source.endpoints(),
+                "      user: root",
+                "      password-file: " + password,
+                "    repository:",
+                "      address: " + backup,
+                "      keyset: " + Files.writeString(folder.resolve("keyset"), keyset.toJson()),
+                "    keep-files: [" + password + "]")) {
+      agent.awaitDurable("prod", put(source));
+      try (Repository repository = Repository.open(ObjectStores.open(backup.toString()), keyset)) {
+        awaitKept(repository.fileSets(), "first\n");
+
+        Files.writeString(password, "second\n");
+
+        awaitKept(repository.fileSets(), "second\n");
+      }
+    }
+  }
+
+  private static void awaitKept(FileSets sets, String content) {
+    await()
+        .atMost(FileKeeper.INTERVAL.dividedBy(2))
+        .untilAsserted(
+            () ->
+                assertThat(
+                        sets.at(ThisHost.name(), Instant.MAX).stream()
+                            .flatMap(set -> set.files().stream())
+                            .map(KeptFile::text))
+                    .contains(content));
   }
 
   @Test
