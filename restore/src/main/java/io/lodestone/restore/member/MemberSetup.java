@@ -8,6 +8,7 @@ import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.kept.AgentFiles;
+import io.lodestone.restore.machine.kept.AgentKeysets;
 import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.kept.KeptUnits;
 import io.lodestone.restore.machine.kept.MappedFiles;
@@ -83,6 +84,9 @@ record MemberSetup(
     List<Shortfall> shortfalls = complete.leftOut(machine, requested.files());
     if (!requested.files().isEmpty()) {
       shortfalls.addAll(NeededFiles.of(complete.check(), requested.files()).shortfalls());
+    }
+    if (complete.changes.missing().contains(AgentUnit.PATH)) {
+      shortfalls.addAll(new AgentKeysets(requested.files()).missingOn(machine));
     }
     return complete.with(
         complete.files,

@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.kept.AgentFiles;
+import io.lodestone.restore.machine.kept.AgentKeysets;
 import io.lodestone.restore.member.SavedLogins;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,12 @@ record HostOptions(RecoveryHost.Setup setup, boolean restoresAgent, Optional<Pat
               .orElse(given);
       return setup.with(AgentFiles.without(files)).with(login);
     }
+    if (agentKeyset.isEmpty()) {
+      return setup.with(files);
+    }
+    AgentKeysets keysets = new AgentKeysets(files);
     return setup.with(
-        agentKeyset.isPresent() ? AgentFiles.withKeyset(files, agentKeyset.get()) : files);
+        keysets.install(
+            agentKeyset.get(), keysets.areSeveral() ? source.clusterNames() : List.of()));
   }
 }

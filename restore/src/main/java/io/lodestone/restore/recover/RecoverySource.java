@@ -193,6 +193,11 @@ public abstract class RecoverySource implements AutoCloseable {
     return DeletedNodes.NONE;
   }
 
+  /** The names that agents' settings have for the cluster, as far as the source records them. */
+  List<String> clusterNames() throws IOException {
+    return List.of();
+  }
+
   /** The machines whose files are kept. */
   List<String> hostsWithFiles() throws IOException {
     return List.of();

@@ -451,6 +451,20 @@ public final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
+  List<String> clusterNames() throws IOException {
+    Optional<Lineage> current = currentLineage();
+    List<String> names = new ArrayList<>();
+    try {
+      for (Lineage one : current.isPresent() ? List.of(current.get()) : repository().lineages()) {
+        repository().owner(one).aliases().forEach(alias -> alias.name().ifPresent(names::add));
+      }
+    } catch (CorruptDataException | TruncatedDataException e) {
+      listener.warning("cannot read whose backup this is: " + e.getMessage());
+    }
+    return names;
+  }
+
+  @Override
   List<String> hostsWithFiles() throws IOException {
     return repository().fileSets().hosts();
   }

@@ -77,6 +77,11 @@ final class SurvivorRecoverySource extends RecoverySource {
     return fromBackup(RecoverySource::hostsWithFiles);
   }
 
+  @Override
+  List<String> clusterNames() {
+    return fromBackup(RecoverySource::clusterNames);
+  }
+
   private interface Lookup<T> {
     List<T> in(RecoverySource source) throws IOException;
   }

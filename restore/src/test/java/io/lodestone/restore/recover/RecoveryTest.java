@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.MemberDataCheck;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
@@ -977,6 +980,42 @@ final class RecoveryTest {
     assertThat(warnings)
         .as("this machine has no systemd")
         .anyMatch(text -> text.startsWith("cannot start the backup agent"));
+  }
+
+  @Test
+  @Tag("ci")
+  void installsKeysetOnlyForRecoveredClusterAndNamesTheOther() throws Exception {
+    String settings =
+        """
+        clusters:
+          other: {repository: {keyset: /etc/lodestone/other.json}}
+          own: {repository: {keyset: /etc/lodestone/own.json}}
+        """;
+    try (Repository repository = openBackup();
+        EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(host.client))) {
+      repository
+          .fileSets()
+          .add("host", new FileSet(Instant.now(), List.of(kept(AgentUnit.SETTINGS, settings))));
+      repository
+          .ownership(
+              ConfiguredCluster.here(Optional.of("own"), List.of(host.client)), cluster::range)
+          .record(repository.lineages().get(0));
+    }
+    systemctl("stop");
+
+    List<String> warnings = new ArrayList<>();
+    run(
+        fromBackup()
+            .withAgentKeyset(Files.writeString(folder.resolve("keyset"), KEYSET.toJson()))
+            .reportingTo(collecting(warnings)));
+
+    assertThat(machine.resolve("/etc/lodestone/own.json")).hasContent(KEYSET.toJson());
+    assertThat(machine.resolve("/etc/lodestone/other.json")).doesNotExist();
+    assertThat(warnings)
+        .filteredOn(text -> text.contains("keyset"))
+        .singleElement()
+        .asString()
+        .contains("cluster other", "/etc/lodestone/other.json");
   }
 
   @Test

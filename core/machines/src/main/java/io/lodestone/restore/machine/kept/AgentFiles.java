@@ -13,10 +13,8 @@ import io.lodestone.restore.machine.systemd.UnitFile;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -115,41 +113,5 @@ public final class AgentFiles {
     return Stream.concat(
             without(files).stream(), newest.stream().filter(file -> includes(file.path())))
         .toList();
-  }
-
-  /**
-   * Adds the keyset, which the backup does not keep, if the settings expect exactly one beside
-   * them.
-   */
-  public static List<KeptFile> withKeyset(List<KeptFile> files, Path keyset) throws IOException {
-    Optional<KeptFile> settings = settingsIn(files);
-    List<String> named =
-        settings.flatMap(KeptFile::content).stream()
-            .flatMap(text -> clustersIn(Path.of(AgentUnit.SETTINGS), text.toStringUtf8()).stream())
-            .flatMap(cluster -> keysetOf(cluster).stream())
-            .map(address -> address.replaceFirst("^file:", ""))
-            .distinct()
-            .toList();
-    if (named.size() != 1 || !includes(named.get(0))) {
-      return files;
-    }
-    String path = Path.of(named.get(0)).normalize().toString();
-    KeptFile added =
-        new KeptFile(
-            path,
-            settings.orElseThrow().owner(),
-            settings.get().group(),
-            0600,
-            Optional.of(Base64.getEncoder().encodeToString(Files.readAllBytes(keyset))));
-    return Stream.concat(files.stream().filter(file -> !file.path().equals(path)), Stream.of(added))
-        .toList();
-  }
-
-  private static Optional<String> keysetOf(AgentSettings.Cluster cluster) {
-    try {
-      return cluster.keyset();
-    } catch (InvalidConfigException e) {
-      return Optional.empty(); // The agent reports the mistake, which must not stop a recovery.
-    }
   }
 }
