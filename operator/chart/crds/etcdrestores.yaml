@@ -170,10 +170,11 @@ spec:
                   must be scaled to 0, and its claims must be deleted or empty.
                 properties:
                   bumpRevision:
-                    default: false
+                    default: true
                     description: Continue a million revisions above the backup's last
-                      one, and mark everything below as compacted. Needed if clients
-                      that saw later revisions are still running, such as API servers.
+                      one, and mark everything below as compacted, so that clients
+                      that saw later revisions list again. With false, the history
+                      stays readable.
                     type: boolean
                   dataDir:
                     description: 'The members'' --data-dir. Default: the pods'' value

@@ -581,7 +581,7 @@ final class RestoredVolumesTest {
             + name
             + ", backup: source, toRevision: "
             + point
-            + ", volumes: {members: 2, "
+            + ", volumes: {members: 2, bumpRevision: false, "
             + options
             + "}");
   }

@@ -27,7 +27,6 @@ import io.lodestone.revisions.files.DiskReserve;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.leases.LeaseRepairStream;
-import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,7 +49,7 @@ public final class FullRestore {
   private final Restore restore;
   private final RestoreTarget target;
   private LeasePolicy leases = LeasePolicy.FULL;
-  private RevisionBump bump = RevisionBump.NONE;
+  private RevisionBump bump;
   private boolean resumable;
   private boolean privateParents;
   private Optional<ByteString> rootPasswordHash = Optional.empty();
@@ -58,6 +57,7 @@ public final class FullRestore {
   FullRestore(Restore restore, RestoreTarget target) {
     this.restore = restore;
     this.target = target;
+    this.bump = target.defaultBump();
   }
 
   /** Sets how long restored leases live. By default each starts again with its granted TTL. */
@@ -65,7 +65,11 @@ public final class FullRestore {
     return with(copy -> copy.leases = policy);
   }
 
-  /** Lets the new cluster skip revisions, for clients of the old one that keep running. */
+  /**
+   * Sets how many revisions the new cluster skips. The default is {@link RevisionBump#AUTO}, so
+   * that clients never see the revision fall; for a snapshot file it is {@link RevisionBump#NONE},
+   * which keeps the history readable.
+   */
   public FullRestore withBump(RevisionBump chosen) {
     return with(copy -> copy.bump = chosen);
   }
@@ -112,13 +116,10 @@ public final class FullRestore {
         Closer held = Closer.create();
         OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders, held)));
         LeaseRepairStream state = source.withLeases(restore.leaseRules())) {
-      if (bump.isAuto() && source.point().isEmpty()) {
-        throw laterRevisionsUnknown();
-      }
       source.laterLineages().ifPresent(restore.listener()::lineageReplaced);
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
-      Optional<ClusterStart> start = chooseStart(source);
+      Optional<ClusterStart> start = Interrupts.checked(() -> chooseStart(source));
       long skipped =
           start
               .map(one -> one.startRevision() - one.revision())
@@ -132,7 +133,7 @@ public final class FullRestore {
         throw e;
       }
       folders.keep();
-      warnOfImportedSnapshots(transfer);
+      warnOfUnknownRevisions(source, transfer);
       source.history().ifPresent(this::reportV2Keys);
       source.recordRestore();
       start.ifPresent(source::recordStart);
@@ -166,9 +167,6 @@ public final class FullRestore {
   }
 
   private void check() throws IOException {
-    if (bump.isAuto() && !(restore.source() instanceof BackupRepository)) {
-      throw laterRevisionsUnknown();
-    }
     try {
       target.requireFree();
     } catch (LodestoneException e) {
@@ -177,15 +175,16 @@ public final class FullRestore {
     }
   }
 
-  private static InvalidConfigException laterRevisionsUnknown() {
-    return new InvalidConfigException(
-        "only a repository knows the revisions after the restored one",
-        "specify the number of revisions to skip");
-  }
-
   /** An agent records where each base comes from, and an import cannot. */
-  private void warnOfImportedSnapshots(TransferReport transfer) {
-    if (bump.isAuto() && transfer.origin().equals(StreamOrigin.UNKNOWN)) {
+  private void warnOfUnknownRevisions(OpenedSource source, TransferReport transfer) {
+    if (bump.isAuto() && source.point().isEmpty()) {
+      restore
+          .listener()
+          .warning(
+              "this source knows no later revisions, so the bump counts from the restored revision;"
+                  + " if the cluster has written more than a million since then, restore again"
+                  + " with a number");
+    } else if (bump.isAuto() && transfer.origin().equals(StreamOrigin.UNKNOWN)) {
       restore
           .listener()
           .warning(

@@ -76,6 +76,11 @@ public abstract class RestoreTarget {
   /** Opens the sink. The folders above {@link #paths} exist. */
   abstract RevisionSink open(StoreImportOptions rules) throws IOException;
 
+  /** Returns the bump that applies unless the caller chooses one. */
+  RevisionBump defaultBump() {
+    return RevisionBump.AUTO;
+  }
+
   /** Returns whether the source's members are written, as into a snapshot. */
   boolean keepsMembers() {
     return false;

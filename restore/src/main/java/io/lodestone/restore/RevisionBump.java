@@ -13,7 +13,10 @@ import org.jspecify.annotations.NullMarked;
 public final class RevisionBump {
   public static final RevisionBump NONE = new RevisionBump(OptionalLong.of(0), true);
 
-  /** Starts a million above every revision that the repository knows of related clusters. */
+  /**
+   * Starts a million above every revision that the repository knows of related clusters. With any
+   * other source, starts a million above the restored revision.
+   */
   public static final RevisionBump AUTO = new RevisionBump(OptionalLong.empty(), false);
 
   /** More revisions than a cluster makes in the seconds that an agent lags behind. */

@@ -35,6 +35,12 @@ final class SnapshotFileTarget extends RestoreTarget {
     return List.of(file);
   }
 
+  /** No cluster starts on a file. The restore that reads it chooses the bump. */
+  @Override
+  RevisionBump defaultBump() {
+    return RevisionBump.NONE;
+  }
+
   @Override
   boolean keepsMembers() {
     return true;

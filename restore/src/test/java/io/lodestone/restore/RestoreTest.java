@@ -140,7 +140,8 @@ final class RestoreTest {
               .resumable()
               .run();
 
-      assertThat(result.revision()).isEqualTo(5);
+      assertThat(result.transfer().revision()).isEqualTo(5);
+      assertThat(result.revision()).isEqualTo(NEWEST_REVISION + 1_000_000);
       assertThat(result.leftOutRevisions()).isEqualTo(1);
     }
     assertThat(restored.dataDir("m1").getParent()).isDirectoryNotContaining("glob:**.download");
@@ -165,7 +166,11 @@ final class RestoreTest {
   @Test
   void anAutomaticBumpPassesTheRevisionsThatAreLeftOut() throws Exception {
     RestoreResult result =
-        Restore.from(backup()).at(4).into(file()).withBump(RevisionBump.AUTO).run();
+        Restore.from(backup().withoutRecording())
+            .at(4)
+            .into(file())
+            .withBump(RevisionBump.AUTO)
+            .run();
 
     assertThat(result.revision()).isEqualTo(NEWEST_REVISION + 1_000_000);
     assertThat(
@@ -278,13 +283,20 @@ final class RestoreTest {
   }
 
   @Test
-  void aFileKnowsNoTimesAndNoLaterRevisions() {
+  void aFileKnowsNoTimes() {
     Restore restore = Restore.from(RestoreSource.snapshotFile(snapshot()));
 
     assertThatThrownBy(restore.at(BASE_AT).into(file())::run)
         .isInstanceOf(InvalidConfigException.class);
-    assertThatThrownBy(restore.into(file()).withBump(RevisionBump.AUTO)::run)
-        .isInstanceOf(InvalidConfigException.class);
+  }
+
+  @Test
+  void bumpsRevisionOfDataDirectoriesButNotOfFile() throws Exception {
+    Restore restore = Restore.from(RestoreSource.snapshotFile(snapshot()));
+    RestoreTarget members = RestoreTarget.dataDirectories(folder.resolve("srv"), ONE_MEMBER);
+
+    assertThat(restore.into(members).run().revision()).isEqualTo(BASE_REVISION + 1_000_000);
+    assertThat(restore.into(file()).run().revision()).isEqualTo(BASE_REVISION);
   }
 
   @Test

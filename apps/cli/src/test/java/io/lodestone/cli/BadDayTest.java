@@ -176,7 +176,7 @@ final class BadDayTest {
     Map.Entry<String, String> member = Iterables.getOnlyElement(plan.peerUrls().entrySet());
     Cli.Outcome restored =
         run(
-                "restore --to-revision 4 --initial-cluster-token restored --name "
+                "restore --to-revision 4 --bump-revision 0 --initial-cluster-token restored --name "
                     + member.getKey(),
                 "--initial-cluster",
                 member.getKey() + "=" + member.getValue(),

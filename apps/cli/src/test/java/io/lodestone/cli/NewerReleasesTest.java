@@ -69,7 +69,13 @@ final class NewerReleasesTest {
 
   @Test
   void aSnapshotIsRestoredForTheMembersThatItNames() throws Exception {
-    Cli.report("restore", "--from-snapshot-file", path("snapshot.db"), "--data-dir", path("new"));
+    Cli.report(
+        "restore",
+        "--bump-revision=0",
+        "--from-snapshot-file",
+        path("snapshot.db"),
+        "--data-dir",
+        path("new"));
 
     assertStoreHolds("snapshot.state", 1, "--from-member-dir", path("new/m1"));
   }
@@ -92,7 +98,9 @@ final class NewerReleasesTest {
   /** Restores from {@code source} into a store, and compares that with the file {@code state}. */
   private void assertStoreHolds(String state, int leases, String... source) throws Exception {
     Cli.report(
-        Stream.concat(Stream.of("restore", "--store-dir", path("store")), Stream.of(source))
+        Stream.concat(
+                Stream.of("restore", "--bump-revision=0", "--store-dir", path("store")),
+                Stream.of(source))
             .toArray(String[]::new));
     try (EmbeddedStore store = EmbeddedStore.builder().dataDir(folder.resolve("store")).start();
         EtcdConnection root =

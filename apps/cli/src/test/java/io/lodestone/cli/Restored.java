@@ -20,9 +20,17 @@ public record Restored(JsonNode report, EtcdCluster cluster) implements AutoClos
 
   /**
    * Restores from the source that {@code from} names, for example {@code --repository R
-   * --to-revision 7}, and starts etcd.
+   * --to-revision 7}, and starts etcd. The history stays readable, for comparisons with the source.
    */
   public static Restored start(EtcdRelease release, Path folder, String... from) throws Exception {
+    List<String> options = new ArrayList<>(Arrays.asList(from));
+    options.add("--bump-revision=0");
+    return startWith(release, folder, options.toArray(String[]::new));
+  }
+
+  /** Like {@link #start}, with the default bump unless {@code from} names another. */
+  public static Restored startWith(EtcdRelease release, Path folder, String... from)
+      throws Exception {
     EtcdCluster.Plan plan = EtcdCluster.of(release, folder).flags(QUICK_ELECTIONS);
     List<String> arguments = new ArrayList<>(List.of("restore"));
     arguments.addAll(Arrays.asList(from));

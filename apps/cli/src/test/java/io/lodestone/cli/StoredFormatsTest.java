@@ -147,7 +147,14 @@ final class StoredFormatsTest {
     run(keys, "backup", "verify", "--repository", repository);
     run(keys, "backup", "compact", "--repository", repository);
     Path restored = folder.resolve("restored");
-    run(keys, "restore", "--repository", repository, "--store-dir", restored.toString());
+    run(
+        keys,
+        "restore",
+        "--bump-revision=0",
+        "--repository",
+        repository,
+        "--store-dir",
+        restored.toString());
 
     assertServes(restored, expected);
   }
@@ -259,6 +266,7 @@ final class StoredFormatsTest {
     Path promoted = folder.resolve("promoted");
     Cli.report(
         "restore",
+        "--bump-revision=0",
         "--from-replica-dir",
         stored.resolve("replica").toString(),
         "--store-dir",

@@ -492,7 +492,7 @@ final class KeysInBrowserTest {
           .type("Empty directory", "/data/new one")
           .sees("--initial-cluster a=http://10.0.0.7:2380", "--data-dir '/data/new one'");
       visitor.page().getByLabel("Bump the revision").uncheck();
-      visitor.seesNo("--bump-revision").picture("restore-typed");
+      visitor.sees("--bump-revision 0").picture("restore-typed");
       visitor
           .choose("The whole cluster, in place")
           .sees("Revision 2,000,000,000", "lodestone recover")

@@ -118,9 +118,9 @@ public record EtcdRestoreSpec(
           Optional<String> initialClusterToken,
       @JsonPropertyDescription(
               "Continue a million revisions above the backup's last one, and mark everything"
-                  + " below as compacted. Needed if clients that saw later revisions are still"
-                  + " running, such as API servers.")
-          @Default("false")
+                  + " below as compacted, so that clients that saw later revisions list again."
+                  + " With false, the history stays readable.")
+          @Default("true")
           boolean bumpRevision,
       @JsonPropertyDescription(
               "The user that owns the files. Default: the members' runAsUser. Needed if their"

@@ -238,6 +238,7 @@ final class RestoreAttempt {
     Restore.from(RestoreSource.snapshotFileWithoutHashCheck(stateFile()))
         .reportingTo(writing)
         .into(target)
+        .withBump(RevisionBump.NONE) // The file has it already.
         .withPrivateParents()
         .run();
   }

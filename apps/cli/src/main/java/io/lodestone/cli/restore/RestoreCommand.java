@@ -92,11 +92,6 @@ public final class RestoreCommand implements Callable<Integer> {
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }
-    if (target.bump().isAuto() && !source.isRepository()) {
-      throw new ParameterException(
-          command.commandLine(),
-          "--bump-revision auto requires --repository: pass a number instead, such as 1000000");
-    }
     try (BackgroundTask<List<MemberDescription>> installed =
         BackgroundTask.start("machine-scan", target::installedMembers)) {
       RestoreResult result = restore();
@@ -203,11 +198,6 @@ public final class RestoreCommand implements Callable<Integer> {
                 + Quantities.time(tail.at());
     PrintWriter err = command.commandLine().getErr();
     err.println("restoring revision " + point.revision() + later + "; any later changes are lost");
-    if ((leftOut > 0 || replaced) && target.bump().revisions(leftOut) == 0) {
-      err.println(
-          "hint:  if clients that saw the later revisions are still running, such as"
-              + " Kubernetes API servers, add --bump-revision auto");
-    }
   }
 
   /** Says how to start what was restored: etcd comes up empty if it is given another directory. */
@@ -217,18 +207,13 @@ public final class RestoreCommand implements Callable<Integer> {
     target.nextSteps(result.transfer()).forEach(line -> err.println(KeyText.visible(line)));
     target.placementHints(installed).forEach(line -> err.println(KeyText.visible(line)));
     DirectoryOwnerHint.of(target.serverDirectories()).forEach(err::println);
-    if (target.bump().isAuto() && target.leavesOutMembers()) {
+    if (result.bumpRevisions() > 0 && target.leavesOutMembers()) {
       err.println(
           "hint:  every member must start at revision "
               + result.revision()
               + "; if another reports a different one, restore it at the same point with"
               + " --bump-revision "
               + result.bumpRevisions());
-    }
-    if (result.bumpRevisions() == 0 && result.leftOutRevisions() == 0) {
-      err.println(
-          "hint:  if clients of the old cluster are still running, they may have seen"
-              + " later revisions; in that case restore with --bump-revision");
     }
   }
 

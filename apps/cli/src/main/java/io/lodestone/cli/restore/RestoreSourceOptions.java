@@ -155,10 +155,6 @@ public final class RestoreSourceOptions implements AccessOptions {
     return point;
   }
 
-  boolean isRepository() {
-    return repository.isPresent();
-  }
-
   /** Returns a restore of the chosen source and point. There must be no {@link #misuse}. */
   public Restore toRestore(LineageOption lineage, KeysetOption keyset) throws IOException {
     RestoreSource source =

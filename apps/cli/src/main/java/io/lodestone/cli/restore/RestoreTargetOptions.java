@@ -108,14 +108,13 @@ public final class RestoreTargetOptions {
   @Option(
       names = "--bump-revision",
       paramLabel = "N|auto",
-      defaultValue = "0",
       converter = BumpConverter.class,
       description =
-          "raise the revision by N, and mark everything below as compacted; needed if"
-              + " clients of the old cluster are still running and have seen later revisions."
-              + " auto: a million above every revision that the repository knows of this cluster,"
-              + " also from earlier restores")
-  private RevisionBump bump = RevisionBump.NONE;
+          "raise the revision by N, and mark everything below as compacted, so that clients of"
+              + " the old cluster list again. auto, the default: a million above every revision"
+              + " that the source knows of this cluster, also from earlier restores. 0, the"
+              + " default for --output-file, keeps the history readable")
+  private Optional<RevisionBump> bump = Optional.empty();
 
   @Option(names = "--drop-leased-keys", description = LeaseHolderReport.DROP_HELP)
   private boolean dropLeasedKeys;
@@ -126,10 +125,6 @@ public final class RestoreTargetOptions {
       description =
           "the TTL of a lease that a key needs and that the source never recorded; default: 60s")
   private Duration missingLeaseTtl = LeaseRules.DEFAULT.missingTtl();
-
-  RevisionBump bump() {
-    return bump;
-  }
 
   /** What is wrong with the options, if anything. */
   Optional<String> misuse() {
@@ -169,12 +164,13 @@ public final class RestoreTargetOptions {
 
   /** Completes a restore with this target. There must be no {@link #misuse}. */
   FullRestore applyTo(Restore restore) {
-    return (dropLeasedKeys ? restore.withoutLeasedKeys() : restore)
-        .withMissingLeaseTtl(missingLeaseTtl)
-        .into(target())
-        .withLeases(leaseTtl)
-        .withBump(bump)
-        .resumable();
+    FullRestore job =
+        (dropLeasedKeys ? restore.withoutLeasedKeys() : restore)
+            .withMissingLeaseTtl(missingLeaseTtl)
+            .into(target())
+            .withLeases(leaseTtl)
+            .resumable();
+    return bump.map(job::withBump).orElse(job);
   }
 
   private RestoreTarget target() {

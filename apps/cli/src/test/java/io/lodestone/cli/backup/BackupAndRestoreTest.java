@@ -137,6 +137,7 @@ final class BackupAndRestoreTest {
     EtcdCluster.Plan plan = EtcdCluster.of(release, target).members(3).token("restored");
     Cli.report(
         "restore",
+        "--bump-revision=0",
         "--repository",
         repository,
         "--initial-cluster",

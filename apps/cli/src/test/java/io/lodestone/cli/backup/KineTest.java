@@ -84,7 +84,7 @@ final class KineTest {
   private EtcdCluster restored() throws Exception {
     Cli.run(
             Cli.words(
-                "restore --name m1",
+                "restore --bump-revision 0 --name m1",
                 repository,
                 "--initial-cluster=m1=" + plan.peerUrls().get("m1"),
                 "--data-dir=" + plan.dataDir("m1")))

@@ -174,11 +174,10 @@ final class SnapshotCommandsTest {
   @Test
   void nothingKnowsTheRevisionsAfterASnapshot() throws Exception {
     String out = folder.resolve("out.db").toString();
-    Cli.Outcome refused =
-        Cli.run(
-            Cli.words("restore --bump-revision auto --repository", monday, "--output-file", out));
-    assertThat(refused.exitCode()).isEqualTo(2);
-    assertThat(folder).isEmptyDirectory();
+    assertThat(
+            run("restore --repository", monday, "--data-dir", folder.resolve("new").toString())
+                .err())
+        .contains("the bump counts from the restored revision");
 
     String repository = folder.resolve("repository").toString();
     JsonNode imported =

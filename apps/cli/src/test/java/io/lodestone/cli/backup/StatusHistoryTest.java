@@ -92,7 +92,7 @@ final class StatusHistoryTest {
   @Test
   void namesPredecessorAfterRecordedRestore() throws Exception {
     baseDaysAgo(3);
-    restoreUnderNewId("--bump-revision=auto");
+    restoreUnderNewId("auto");
     baseDaysAgo(0);
 
     assertThat(run("status").succeeded().out())
@@ -181,14 +181,18 @@ final class StatusHistoryTest {
         .doesNotContain("no drill has proved");
   }
 
-  private void restoreUnderNewId(String... options) throws Exception {
+  private void restoreUnderNewId() throws Exception {
+    restoreUnderNewId("0");
+  }
+
+  private void restoreUnderNewId(String bump) throws Exception {
     wipe();
     run(
             "restore --name m1 --initial-cluster-token restored --data-dir "
                 + plan.dataDir("m1")
                 + " --initial-cluster m1="
                 + plan.peerUrls().get("m1"),
-            options)
+            "--bump-revision=" + bump)
         .succeeded();
     etcd = plan.start();
   }

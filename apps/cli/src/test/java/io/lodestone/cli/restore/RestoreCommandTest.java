@@ -103,14 +103,13 @@ final class RestoreCommandTest {
   void aBumpMarksEverythingBelowAsCompacted() throws Exception {
     Path stock = stockSnapshot(EtcdRelease.of("3.5"));
     try (Restored restored =
-        Restored.start(
+        Restored.startWith(
             EtcdRelease.of("3.5"),
             folder.resolve("bumped"),
             "--from-snapshot-file",
-            stock.toString(),
-            "--bump-revision",
-            "1000000")) {
+            stock.toString())) {
       long bumped = restored.report().path("revision").asLong();
+      assertThat(bumped).isGreaterThan(1_000_000);
       PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("first")).build();
       assertThat(
               KVGrpc.newBlockingStub(restored.cluster().channel(0))
@@ -247,7 +246,7 @@ final class RestoreCommandTest {
     assertWhatIsLostIsSaidBeforehand(repository);
 
     String[] ofAFile = {"restore", "--from-snapshot-file", file.toString()};
-    for (String bump : List.of("auto", "-1", "soon")) {
+    for (String bump : List.of("-1", "soon")) {
       Cli.Outcome refused =
           Cli.run(
               Stream.concat(

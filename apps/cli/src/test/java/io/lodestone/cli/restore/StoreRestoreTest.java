@@ -206,13 +206,7 @@ final class StoreRestoreTest {
     Path target = folder.resolve("bumped");
     JsonNode report =
         Cli.report(
-            "restore",
-            "--from-snapshot-file",
-            file.toString(),
-            "--store-dir",
-            target.toString(),
-            "--bump-revision",
-            "1000000");
+            "restore", "--from-snapshot-file", file.toString(), "--store-dir", target.toString());
     long bumped = report.path("revision").asLong();
     assertThat(report.path("compactRevision").asLong()).isEqualTo(bumped);
     try (ServedStore store = ServedStore.start(target)) {
@@ -296,7 +290,7 @@ final class StoreRestoreTest {
   /** Restores from the source that {@code from} names; returns the data directory. */
   private Path restored(String name, String... from) throws Exception {
     Path target = folder.resolve(name);
-    Stream<String> to = Stream.of("--store-dir", target.toString());
+    Stream<String> to = Stream.of("--bump-revision=0", "--store-dir", target.toString());
     Cli.report(
         Stream.concat(Stream.of("restore"), Stream.concat(Stream.of(from), to))
             .toArray(String[]::new));

@@ -138,7 +138,7 @@ public record RestorePage(
     ShellCommand command =
         CommandLines.onRepository("restore", cluster, moment.lineage())
             .option("--at", moment.revision());
-    return bump ? command.words("--bump-revision", "auto") : command;
+    return command.words("--bump-revision", bump ? "auto" : "0");
   }
 
   private static ShellCommand recoverCommand(

@@ -132,10 +132,7 @@ final class ChartStoreTest {
       here.awaitReason(ClusterResource.class, STORE, "QuorumLost");
       install(here, 0);
       here.kubectl("delete", "pvc", "--selector=" + PODS);
-      here.declare(
-          "EtcdRestore",
-          "all",
-          "cluster: db-store, backup: db-store, volumes: {bumpRevision: true}");
+      here.declare("EtcdRestore", "all", "cluster: db-store, backup: db-store, volumes: {}");
       here.awaitReason(RestoreResource.class, "all", "AwaitingMembers");
       assertThat(scale(here, 3).revision.orElseThrow()).isGreaterThan(1_000_000);
       assertThat(

@@ -38,7 +38,9 @@ final class KilledWorkersTest {
       here.awaitThat(RestoreResource.class, "spare", restore -> restore.getStatus().percent > 55);
       kill(here, "spare-restore");
       here.declare(
-          "EtcdRestore", "stopped", "cluster: stopped, backup: old, volumes: {members: 1}");
+          "EtcdRestore",
+          "stopped",
+          "cluster: stopped, backup: old, volumes: {members: 1, bumpRevision: false}");
       TestNamespace.eventually("the worker's claim")
           .ignoreException(ResourceNotFoundException.class)
           .until(

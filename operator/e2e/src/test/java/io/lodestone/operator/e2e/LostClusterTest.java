@@ -73,7 +73,8 @@ final class LostClusterTest {
     }
     assertRestored(here, "through-api", "spare", revision, hash);
 
-    String replace = "cluster: spare, " + point + ", volumes: {members: 1, replace: ";
+    String replace =
+        "cluster: spare, " + point + ", volumes: {members: 1, bumpRevision: false, replace: ";
     here.declare("EtcdRestore", "not-lost", replace + "ifLost}");
     assertThat(
             here.awaitReason(RestoreResource.class, "not-lost", "ClusterHasQuorum")
@@ -81,7 +82,8 @@ final class LostClusterTest {
                 .phase)
         .isEqualTo(RestorePhase.FAILED);
     here.declare("EtcdRestore", "replacing", replace + "always}");
-    here.declare("EtcdRestore", "volumes", "cluster: etcd, volumes: {}, " + point);
+    here.declare(
+        "EtcdRestore", "volumes", "cluster: etcd, volumes: {bumpRevision: false}, " + point);
     here.awaitReason(RestoreResource.class, "volumes", "MembersRunning");
     here.kubectl(
         "delete", "statefulset/etcd", "pvc/data-etcd-0", "pvc/data-etcd-1", "pvc/data-etcd-2");
@@ -159,7 +161,9 @@ final class LostClusterTest {
     }
     String lineage = here.get(BackupResource.class, "etcd").getStatus().lineage.orElseThrow();
     String restore =
-        "cluster: etcd, backup: etcd, lineage: " + lineage + ", volumes: {replace: ifLost}";
+        "cluster: etcd, backup: etcd, lineage: "
+            + lineage
+            + ", volumes: {replace: ifLost, bumpRevision: false}";
 
     for (String member : List.of("etcd-1", "etcd-2")) {
       try (Stream<Path> logs = Files.list(dataOf(here, member).resolve("member/wal"))) {
@@ -250,7 +254,7 @@ final class LostClusterTest {
     String restore =
         "cluster: etcd, repository: {credentialsSecret: backups, address: '"
             + here.repository("etcd")
-            + "'}, volumes: {members: 1";
+            + "'}, volumes: {members: 1, bumpRevision: false";
     here.change(
         StatefulSet.class,
         "etcd",
