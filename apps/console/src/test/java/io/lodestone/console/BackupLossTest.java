@@ -14,6 +14,7 @@ import io.lodestone.client.MetricsScraper;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.EmbeddedStore;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -54,6 +55,30 @@ final class BackupLossTest {
       store.put("not stored", "1");
 
       awaitSummary(api, summary -> summary.path("recoveryPointSeconds").asDouble() > 1);
+    }
+  }
+
+  @Test
+  void refusesToCompactWhileBackupCannotBeRead(@TempDir Path folder) throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      String endpoint = stage.etcd("etcd", 1).endpoints().get(0);
+      Client client = stage.client(endpoint);
+      client.put("key", "1");
+      Map<String, String> form = Map.of("revision", Long.toString(client.put("key", "2")));
+      Files.createFile(folder.resolve("backups"));
+      stage.settings(
+          "clusters: {prod: {source: {endpoints: %s}, repository: 'file:FOLDER/backups'}}",
+          endpoint);
+      stage.console();
+      Script api = Script.loggedIn(stage.link());
+      awaitSummary(api, summary -> summary.toString().contains("backup-fails"));
+
+      for (String action : List.of("compact", "free-space")) {
+        HttpResponse<String> answer = api.post("/api/v1/clusters/prod/actions/" + action, form);
+
+        assertThat(answer.statusCode()).as(action).isEqualTo(409);
+        assertThat(answer.body()).contains("it cannot be read");
+      }
     }
   }
 

@@ -33,18 +33,7 @@ record CompactAction(Cluster cluster, long revision) implements Action {
             revision > 0 && revision <= cluster.connection().revision(),
             "The cluster has reached this revision",
             "choose an earlier revision"));
-    cluster
-        .backupHealth()
-        .flatMap(BackupHealth::tail)
-        .ifPresent(
-            tail ->
-                conditions.add(
-                    new Condition(
-                        tail.revision() >= revision,
-                        "The backup includes this revision",
-                        "the backup ends at revision "
-                            + Formats.number(tail.revision())
-                            + ": compact at that revision, or wait for the agent to catch up")));
+    cluster.backupHealth().map(this::isBackedUp).ifPresent(conditions::add);
     cluster
         .health()
         .migration()
@@ -57,6 +46,24 @@ record CompactAction(Cluster cluster, long revision) implements Action {
                         "The migration has copied this revision",
                         "wait for it to catch up")));
     return conditions;
+  }
+
+  /** A backup whose end is unknown may lack any revision. */
+  private Condition isBackedUp(BackupHealth backup) {
+    String hint =
+        backup
+            .tail()
+            .map(
+                tail ->
+                    "the backup ends at revision "
+                        + Formats.number(tail.revision())
+                        + ": compact at that revision, or wait for the agent to catch up")
+            .or(() -> backup.failure().map(failure -> "it cannot be read: " + failure.message()))
+            .orElse("none was found yet: start the agent, which also works during an alarm");
+    return new Condition(
+        backup.tail().filter(tail -> tail.revision() >= revision).isPresent(),
+        "The backup includes this revision",
+        hint);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.lodestone.console.action;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AlarmType;
-import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.text.ShellCommand;
@@ -67,8 +66,7 @@ record FreeSpaceAction(Cluster cluster, long revision) implements Action {
   }
 
   private boolean hasBackup() {
-    return !cluster.hasOnlySnapshot()
-        && cluster.backupHealth().flatMap(BackupHealth::tail).isPresent();
+    return cluster.backupHealth().isPresent() && !cluster.hasOnlySnapshot();
   }
 
   @Override

@@ -141,8 +141,9 @@ final class BackupPoller {
       try {
         repository = Optional.of(opener.open());
       } catch (NotARepositoryException e) {
+        Repository imported = opener.openSnapshot();
         snapshot = true;
-        repository = Optional.of(opener.openSnapshot());
+        repository = Optional.of(imported);
       }
     }
     return repository.get();
