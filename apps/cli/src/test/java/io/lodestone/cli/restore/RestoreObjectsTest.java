@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.cli.Cli;
 import io.lodestone.cli.RunningAgent;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.Kubernetes;
 import java.io.OutputStream;
@@ -88,6 +90,25 @@ final class RestoreObjectsTest {
             "\nkind: PersistentVolumeClaim",
             "\nkind: Deployment");
     checkOnlyUidsAndTimesDiffer("piped", then);
+  }
+
+  @Test
+  void restoresIntoAnotherClusterOnlyIfItsContextIsNamed(@TempDir Path elsewhere) throws Exception {
+    cluster.kubectl("create secret generic production -n default");
+    String line = "restore objects secret/production -n default --at " + now();
+    try (EtcdCluster etcd =
+            EtcdCluster.of(EtcdRelease.of("3.5"), elsewhere.resolve("etcd")).start();
+        Kubernetes other = Kubernetes.start(elsewhere, etcd.endpoints().get(0))) {
+      String kubeconfig = "--kubeconfig=" + other.kubeconfig();
+
+      Cli.Outcome refused = cluster.run(line, kubeconfig);
+
+      assertThat(refused.exitCode()).isOne();
+      assertThat(refused.err()).contains("the backup's cluster", "--context");
+      assertThat(other.kubectl("get", "secrets", "-A", "-o", "name")).doesNotContain("production");
+      cluster.run(line, kubeconfig, "--context=test").succeeded();
+      assertThat(other.kubectl("get", "secrets", "-A", "-o", "name")).contains("production");
+    }
   }
 
   @Test

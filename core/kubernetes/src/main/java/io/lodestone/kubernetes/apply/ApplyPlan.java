@@ -61,6 +61,10 @@ public final class ApplyPlan {
     this.selection = selection;
   }
 
+  ClusterObjects cluster() {
+    return cluster;
+  }
+
   /** Visits the steps in order. Returns the named objects that do not exist. */
   public List<ObjectRef> visit(Consumer<ApplyStep> visitor) throws IOException {
     return cluster.listForRestore(

@@ -46,9 +46,11 @@ public final class ObjectRestore {
 
   /**
    * Reports each object once, when it is done; one that needs its owners back is done at the end.
-   * Returns the named objects that the backup lacks.
+   * Returns the named objects that the backup lacks. Sends no object unless the server is the
+   * backup's cluster, or its context was named.
    */
   public List<ObjectRef> run(ApplyPlan plan, Consumer<ObjectOutcome> outcomes) throws IOException {
+    TargetCheck.require(server, plan.cluster());
     try {
       List<ObjectRef> missing = plan.visit(step -> restore(step).ifPresent(outcomes));
       owners.link(outcomes);

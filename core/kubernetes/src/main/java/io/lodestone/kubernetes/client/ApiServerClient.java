@@ -58,6 +58,10 @@ public final class ApiServerClient {
     return new ApiServerClient(connection, writeOptions + "&dryRun=All");
   }
 
+  public Kubeconfig kubeconfig() {
+    return connection.kubeconfig();
+  }
+
   public ApiResponse get(String path) {
     return send(request(path));
   }

@@ -32,12 +32,14 @@ public final class Kubeconfig {
           "var/lib/k0s/pki/admin.conf");
 
   private final String context;
+  private final boolean named;
   private final KubeconfigEntry cluster;
   private final KubeconfigEntry user;
   private final String server;
 
-  private Kubeconfig(String context, KubeconfigEntry cluster, KubeconfigEntry user) {
+  private Kubeconfig(String context, boolean named, KubeconfigEntry cluster, KubeconfigEntry user) {
     this.context = context;
+    this.named = named;
     this.cluster = cluster;
     this.user = user;
     this.server = url("server", Set.of("https", "http")).toString().replaceFirst("/+$", "");
@@ -94,6 +96,7 @@ public final class Kubeconfig {
     KubeconfigEntry chosen = find(roots, "context", name);
     return new Kubeconfig(
         name,
+        context.isPresent(),
         find(roots, "cluster", chosen.text("cluster").orElse("")),
         chosen
             .text("user")
@@ -125,6 +128,11 @@ public final class Kubeconfig {
 
   public String context() {
     return context;
+  }
+
+  /** False if the context is only the current one. */
+  public boolean isContextNamed() {
+    return named;
   }
 
   /** The API server's URL, without a slash at its end. */
