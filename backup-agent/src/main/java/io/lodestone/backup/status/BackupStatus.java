@@ -8,6 +8,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.ForeignBackupException;
+import io.lodestone.repository.KeysetCheck;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageOwner;
@@ -129,7 +130,7 @@ public record BackupStatus(
             .isEmpty();
   }
 
-  /** Audits the lineage to which a cluster's backups go now. */
+  /** Audits the lineage to which a cluster's backups go now. Fails if its keyset cannot read it. */
   public static BackupStatus of(
       AgentSettings.Cluster cluster, Map<String, String> variables, Clock clock)
       throws IOException {
@@ -213,6 +214,7 @@ public record BackupStatus(
     // The time that a long audit takes is no delay of the backup.
     Instant asked = clock.instant();
     BackupVerdict verdict = repository.audit(lineage, clock).run();
+    KeysetCheck.require(repository.source(lineage));
     LineageDescription stored = repository.describe(lineage);
     Instant now = clock.instant();
     List<Remark> problems = new ArrayList<>();
