@@ -6,6 +6,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.BackupCatchUp;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryTarget;
@@ -13,6 +14,8 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,8 +47,14 @@ public final class BackupMarkCommand implements Callable<Integer> {
   private PointInTime point = new PointInTime(RecoveryTarget.NEWEST);
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     try (Repository opened = repository.open()) {
+      Optional<Instant> time = point.target().time();
+      if (time.isPresent()) {
+        Lineage reaching =
+            lineage.in(opened.warningTo(warning -> {})).toRead(point.target()).lineage();
+        BackupCatchUp.await(opened, reaching, time.get(), Clock.systemUTC());
+      }
       RepositorySource kept = lineage.in(opened).toRead(point.target());
       Lineage chosen = kept.lineage();
       long revision = kept.until().orElseThrow();
