@@ -205,6 +205,57 @@ final class NamedClusterCommandsTest {
   }
 
   @Test
+  void createsMissingRepositoryOnlyIfSettingsAllowIt() throws Exception {
+    init().succeeded();
+    Files.move(backups(), folder.resolve("unmounted"));
+
+    Cli.Outcome refused = run("backup snapshot");
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(refused.err()).contains("not mounted", "create-repository: true");
+    assertThat(backups()).doesNotExist();
+    Files.writeString(
+        settings(),
+        Files.readString(settings())
+            .replace("create-repository: false", "create-repository: true"));
+    run("backup snapshot").succeeded();
+  }
+
+  @Test
+  void reportsKeysetThatCannotDecryptBackup() throws Exception {
+    init().succeeded();
+    Path keyset = folder.resolve("etc/prod.keyset.json");
+    Files.delete(keyset);
+    run("backup keygen --file", keyset.toString()).succeeded();
+
+    Cli.Outcome status = run("status");
+
+    assertThat(status.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+    assertThat(status.out()).contains("but the keyset has").doesNotContain("can be restored");
+  }
+
+  @Test
+  void marksPresentOnlyOnceBackupHasReachedIt() throws Exception {
+    init().succeeded();
+    etcd.etcdctl("put", "/greeting", "changed");
+
+    Cli.Outcome refused = run("backup mark --at now");
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(refused.err()).contains("ends at revision 2", "no agent");
+    Files.writeString(settings(), "    flush-interval: 3s\n", StandardOpenOption.APPEND);
+    try (AgentDaemon agent = AgentDaemon.start(new AgentConfigFile(settings(), Map.of()))) {
+      assertThat(agent.statusAddress()).isEmpty();
+      await().atMost(PATIENCE).until(() -> run("backup get /greeting").out().contains("changed"));
+      etcd.etcdctl("put", "/greeting", "changed again");
+
+      JsonNode mark = run("backup mark --at now -o json").succeeded().json();
+
+      assertThat(mark.get("markedRevision").asLong()).isEqualTo(4);
+    }
+  }
+
+  @Test
   void aBackupThatHasStoppedIsAProblem() throws Exception {
     init().succeeded();
     Files.writeString(

@@ -35,6 +35,7 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.access.ResolvedRepository;
+import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.FilePaths;
@@ -138,7 +139,7 @@ final class ClusterSettingsReader {
           "write keep: any point for 48 h, daily for 30 d");
     }
     Optional<Path> etcdBinary = etcdBinary(group);
-    boolean creates = group.value("create-repository", Booleans::required).orElse(true);
+    boolean creates = AgentSettings.createsRepository(group);
     checkRetention(group, schedules);
     checkCopy(group, schedules, copyTo.isPresent() || group.has("copy-to"));
     checkPrefix(group, schedules);

@@ -144,6 +144,9 @@ final class MoveWatcher implements AutoCloseable {
     long left = Lineage.history(from.clusterId(), prefix);
     long entered = Lineage.history(to.clusterId(), prefix);
     try (ObjectStore store = repository.open()) {
+      if (!plan.createsRepository() && !Repository.exists(store)) {
+        return false;
+      }
       Repository.openOrCreate(store, plan.repository().cipher())
           .successions()
           .recordMove(left, entered, revision, clock.instant());

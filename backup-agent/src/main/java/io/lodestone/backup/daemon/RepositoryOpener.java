@@ -2,7 +2,6 @@ package io.lodestone.backup.daemon;
 
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.MeteredStore;
@@ -14,6 +13,7 @@ import io.lodestone.repository.chain.BaseSet;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -56,12 +56,8 @@ final class RepositoryOpener {
    * mounted.
    */
   Repository repositoryIn(ObjectStore store) throws IOException {
-    if (!plan.createsRepository() && !Repository.exists(store)) {
-      throw new LodestoneException(
-          "the repository at "
-              + store.location()
-              + " is missing: it is not mounted, was deleted, or has another address",
-          "put it back; to start a new backup there, take a snapshot into it or set create-repository: true");
+    if (!plan.createsRepository()) {
+      RepositoryOrSnapshot.requireExisting(store);
     }
     return Repository.openOrCreate(store, plan.repository().cipher());
   }

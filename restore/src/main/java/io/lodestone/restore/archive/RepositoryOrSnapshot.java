@@ -1,5 +1,6 @@
 package io.lodestone.restore.archive;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
@@ -8,6 +9,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.access.ResolvedRepository;
+import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -30,22 +32,25 @@ public final class RepositoryOrSnapshot {
   private final Optional<ObjectStoreCredentials> credentials;
   private final ContentCipher cipher;
   private final UnaryOperator<SnapshotArchive> archives;
+  private final Optional<AgentSettings.Cluster> saved;
 
   private RepositoryOrSnapshot(
       String address,
       Optional<ObjectStoreCredentials> credentials,
       ContentCipher cipher,
-      UnaryOperator<SnapshotArchive> archives) {
+      UnaryOperator<SnapshotArchive> archives,
+      Optional<AgentSettings.Cluster> saved) {
     this.address = address;
     this.credentials = credentials;
     this.cipher = cipher;
     this.archives = archives;
+    this.saved = saved;
   }
 
   /** Takes an address of {@link ObjectStores} or of {@link SnapshotArchive}, and opens nothing. */
   public static RepositoryOrSnapshot at(String address) {
     return new RepositoryOrSnapshot(
-        address, Optional.empty(), ContentCipher.NONE, UnaryOperator.identity());
+        address, Optional.empty(), ContentCipher.NONE, UnaryOperator.identity(), Optional.empty());
   }
 
   /** Takes the address and the credentials that the settings have. */
@@ -54,22 +59,23 @@ public final class RepositoryOrSnapshot {
         repository.address(),
         repository.credentials(),
         ContentCipher.NONE,
-        UnaryOperator.identity());
+        UnaryOperator.identity(),
+        repository.saved());
   }
 
   /** Uses these credentials instead of those in the environment. */
   public RepositoryOrSnapshot withCredentials(ObjectStoreCredentials chosen) {
-    return new RepositoryOrSnapshot(address, Optional.of(chosen), cipher, archives);
+    return new RepositoryOrSnapshot(address, Optional.of(chosen), cipher, archives, saved);
   }
 
   /** Uses these keys for a repository's contents. */
   public RepositoryOrSnapshot withKeyset(ContentCipher keyset) {
-    return new RepositoryOrSnapshot(address, credentials, keyset, archives);
+    return new RepositoryOrSnapshot(address, credentials, keyset, archives, saved);
   }
 
   /** Applies settings, such as an age identity, if the address names a snapshot. */
   public RepositoryOrSnapshot withArchives(UnaryOperator<SnapshotArchive> configure) {
-    return new RepositoryOrSnapshot(address, credentials, cipher, configure);
+    return new RepositoryOrSnapshot(address, credentials, cipher, configure, saved);
   }
 
   /** Opens a repository. Fails with a {@link NotARepositoryException} for a snapshot. */
@@ -77,9 +83,12 @@ public final class RepositoryOrSnapshot {
     return open(openStore(), store -> Repository.open(store, cipher));
   }
 
-  /** Like {@link #open}, and creates the repository if there is nothing at the address. */
+  /**
+   * Like {@link #open}, and creates the repository if there is nothing at the address, unless the
+   * settings forbid that.
+   */
   public Repository openOrCreate() throws IOException {
-    return open(openStore(), store -> Repository.openOrCreate(store, cipher));
+    return open(openStore(), this::openToWrite);
   }
 
   /**
@@ -90,7 +99,25 @@ public final class RepositoryOrSnapshot {
     return open(
         new SnapshotDetectingStore(
             ObjectStores.openReconnecting(address, credentials), address, credentials),
-        store -> Repository.openOrCreate(store, cipher));
+        this::openToWrite);
+  }
+
+  private Repository openToWrite(ObjectStore store) throws IOException {
+    if (!saved.map(AgentSettings.Cluster::createsRepository).orElse(true)) {
+      requireExisting(store);
+    }
+    return Repository.openOrCreate(store, cipher);
+  }
+
+  /** Fails if the store has no repository: an empty place may be a disk that is not mounted. */
+  public static void requireExisting(ObjectStore store) throws IOException {
+    if (!Repository.exists(store)) {
+      throw new LodestoneException(
+          "the repository at "
+              + store.location()
+              + " is missing: it is not mounted, was deleted, or has another address",
+          "put it back; to start a new backup there, set create-repository: true");
+    }
   }
 
   /** Opens a repository, or else {@linkplain #openSnapshot the snapshot} at the address. */

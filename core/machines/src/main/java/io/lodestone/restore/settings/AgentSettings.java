@@ -5,6 +5,7 @@ import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.Endpoint;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.RepositoryReference;
+import io.lodestone.settings.Booleans;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
@@ -75,6 +76,11 @@ public record AgentSettings(Path file, String text) {
     return value;
   }
 
+  /** Whether a cluster's section allows a missing repository to be created. */
+  public static boolean createsRepository(SettingsGroup cluster) {
+    return cluster.value("create-repository", Booleans::required).orElse(true);
+  }
+
   @Override
   public String toString() {
     return file.toString();
@@ -118,6 +124,11 @@ public record AgentSettings(Path file, String text) {
               group.isText("repository")
                   ? Optional.empty()
                   : group.group("repository").text("keyset"));
+    }
+
+    /** Whether a missing repository may be created. */
+    public boolean createsRepository() {
+      return read(AgentSettings::createsRepository);
     }
 
     /** Reads other settings of the cluster. Fails with the mistakes that the reader has found. */
