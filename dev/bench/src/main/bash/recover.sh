@@ -52,7 +52,7 @@ for _ in $(seq "$rounds"); do
   plain=$(seconds_until_read sh -c "'$home/lodestone' restore --repository '$folder/backup' --name m1 --data-dir /var/lib/etcd \
     --initial-cluster m1=http://127.0.0.1:2380 && systemctl start etcd")
   lose_data
-  echo "| $plain | $(seconds_until_read "$home/lodestone" recover --repository "$folder/backup" --yes) |"
+  echo "| $plain | $(seconds_until_read "$home/lodestone" recover --repository "$folder/backup" --yes --no-agent) |"
 done
 exec 3>&-
 wait $machine

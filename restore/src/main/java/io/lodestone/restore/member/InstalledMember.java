@@ -18,6 +18,7 @@ import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.machine.os.OpenFiles;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.machine.systemd.EnabledUnits;
+import io.lodestone.restore.machine.systemd.InstalledAgent;
 import io.lodestone.restore.peers.LeaderProgress;
 import io.lodestone.restore.peers.PeerProbe;
 import io.lodestone.restore.peers.Peers;
@@ -255,6 +256,12 @@ final class InstalledMember implements LocalMember {
   @Override
   public void startAgent() throws IOException, InterruptedException {
     AgentUnit.of(machine, Path.of(AgentUnit.SETTINGS)).install();
+  }
+
+  @Override
+  public boolean startStoppedAgent() throws IOException, InterruptedException {
+    Optional<InstalledAgent> agent = InstalledAgent.find(machine);
+    return agent.isPresent() && agent.get().startIfStopped();
   }
 
   @Override

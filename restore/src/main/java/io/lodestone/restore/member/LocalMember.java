@@ -122,6 +122,9 @@ public interface LocalMember extends AutoCloseable {
 
   void startAgent() throws IOException, InterruptedException;
 
+  /** Starts the agent's unit if it is enabled and stopped. Returns whether it was. */
+  boolean startStoppedAgent() throws IOException, InterruptedException;
+
   void installRepair() throws IOException, InterruptedException;
 
   boolean runsAgent() throws IOException;

@@ -1,8 +1,11 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.kubeadm.EtcdTopology;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,36 @@ public record ControlPlaneAdvice(List<String> leftOut, boolean etcdHasMoved) {
 
   public ControlPlaneAdvice {
     leftOut = List.copyOf(leftOut);
+  }
+
+  /** A failure is only a warning. */
+  static ControlPlaneAdvice find(RecoveryOverview overview, RecoveryOptions options) {
+    try {
+      return of(overview, options.source, options.map);
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      options.listener.warning("cannot look for control planes in the backup: " + e.getMessage());
+      return NONE;
+    }
+  }
+
+  /** Returns what is still undone when the recovery has ended. */
+  List<Shortfall> shortfalls(RecoveryOverview overview) {
+    List<Shortfall> undone = new ArrayList<>();
+    if (!leftOut.isEmpty()) {
+      undone.add(
+          new Shortfall(
+              "the control planes on " + String.join(", ", leftOut) + " may have stale caches",
+              "restart kube-apiserver, kube-controller-manager and kube-scheduler on "
+                  + String.join(", ", leftOut)));
+    }
+    if (etcdHasMoved
+        && overview.hosts().stream().allMatch(host -> host.installation().dependents().isEmpty())) {
+      undone.add(
+          new Shortfall(
+              "the restored kubeadm-config may name where etcd used to be",
+              "before the next 'kubeadm upgrade' or 'kubeadm join', make the section etcd match the API server's flags: kubectl -n kube-system edit configmap kubeadm-config"));
+    }
+    return undone;
   }
 
   static ControlPlaneAdvice of(RecoveryOverview overview, RecoverySource source, HostMap map)

@@ -429,6 +429,20 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
+  public boolean startStoppedAgent() throws IOException, InterruptedException {
+    return member.startStoppedAgent();
+  }
+
+  @Override
+  public boolean exceedsQuota() throws IOException, InterruptedException {
+    Optional<BackendQuota> quota = member.quota();
+    Path database = inUse().database();
+    return quota.isPresent()
+        && Files.exists(database)
+        && quota.get().isExceededBy(Files.size(database));
+  }
+
+  @Override
   public void installRepair() throws IOException, InterruptedException {
     member.installRepair();
   }

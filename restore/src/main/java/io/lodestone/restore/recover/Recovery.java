@@ -31,6 +31,7 @@ import java.util.Optional;
  * try (Recovery recovery = Recovery.from(backup).at(RecoveryTarget.of(noon), "noon")) {
  *   RecoveryOverview overview = recovery.plan(); // stops and moves nothing
  *   recovery.run();
+ *   List<Shortfall> undone = recovery.outcome().shortfalls();
  * }
  * }</pre>
  *
@@ -42,6 +43,7 @@ public final class Recovery implements AutoCloseable {
   private final RecoveryContext context;
   private final RecoveryJob job;
   private final UndoJob undo;
+  private Optional<RecoveryOutcome> outcome = Optional.empty();
 
   private Recovery(RecoverySource source) {
     this.options = new RecoveryOptions(source);
@@ -133,7 +135,10 @@ public final class Recovery implements AutoCloseable {
     return this;
   }
 
-  /** Sets how long started members may be without a quorum. The default is 30 minutes. */
+  /**
+   * Sets how long started members may be without a quorum. The default is 30 minutes. The wait for
+   * their backup takes no longer either.
+   */
   @CanIgnoreReturnValue
   public Recovery awaitingQuorum(Duration timeout) {
     options.quorumTimeout = timeout;
@@ -237,7 +242,7 @@ public final class Recovery implements AutoCloseable {
 
   /** Returns what a recovery or an undo leaves to a person. A failure is only a warning. */
   public ControlPlaneAdvice controlPlaneAdvice(RecoveryOverview overview) {
-    return job.controlPlaneAdvice(overview);
+    return ControlPlaneAdvice.find(overview, options);
   }
 
   /** Returns the machines on which no backup agent runs. */
@@ -286,12 +291,24 @@ public final class Recovery implements AutoCloseable {
   }
 
   /**
-   * Carries out the {@link #plan}. When this returns, the members have a quorum and are proved. If
-   * the old cluster has come back since it was planned, fails and leaves that cluster as it was.
+   * Carries out the {@link #plan}. When this returns, the members have a quorum, and the {@link
+   * #outcome} says whether they are proved and backed up. If the old cluster has come back since it
+   * was planned, fails and leaves that cluster as it was.
    */
   @CanIgnoreReturnValue
   public List<RecoveredMember> run() throws IOException, InterruptedException {
-    return job.run();
+    return keep(job.run());
+  }
+
+  private List<RecoveredMember> keep(RecoveryRun.Result result) {
+    outcome = Optional.of(result.outcome());
+    result.outcome().shortfalls().forEach(options.listener::fellShort);
+    return result.members();
+  }
+
+  /** Returns what {@link #run} or {@link #undo} has left undone or unproved. Call it afterwards. */
+  public RecoveryOutcome outcome() {
+    return outcome.orElseThrow(() -> new IllegalStateException("no run has ended yet"));
   }
 
   /** Returns the recovery that {@link #undo} will take back: the last one of these machines. */
@@ -311,7 +328,7 @@ public final class Recovery implements AutoCloseable {
    */
   @CanIgnoreReturnValue
   public List<RecoveredMember> undo() throws IOException, InterruptedException {
-    return undo.run();
+    return keep(undo.run());
   }
 
   /** Returns whether a rejoin has stopped this machine's member, and has left its data in place. */

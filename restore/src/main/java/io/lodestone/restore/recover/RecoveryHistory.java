@@ -4,6 +4,7 @@ import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.Succession.Cause;
@@ -11,10 +12,13 @@ import io.lodestone.repository.Successions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +27,9 @@ import java.util.function.Consumer;
  */
 @Internal
 public final class RecoveryHistory {
+  /** Covers an agent that is restarting, since it has found another cluster. */
+  private static final Duration RECENT = Duration.ofMinutes(1);
+
   /** Opens the repository, or returns the one that is open. */
   interface Access {
     Repository repository() throws IOException;
@@ -69,6 +76,32 @@ public final class RecoveryHistory {
     return read(repository ->
             repository.successions().hasStartAbove(lineageOf(plan), own, plan.newRevision()))
         .orElse(false);
+  }
+
+  /** Whether an agent, on any machine, has recently shown a sign of life in a plan's history. */
+  boolean hasWriter(RecoveryPlan plan, Instant now) {
+    return read(repository -> {
+          for (Lineage lineage : inUse(repository, plan)) {
+            if (repository
+                .tail(lineage)
+                .flatMap(LogTail::writer)
+                .filter(writer -> !writer.released() && writer.age(now).compareTo(RECENT) < 0)
+                .isPresent()) {
+              return true;
+            }
+          }
+          return false;
+        })
+        .orElse(false);
+  }
+
+  /** The lineages that a plan's cluster replaces, and its own once that has begun. */
+  private Set<Lineage> inUse(Repository repository, RecoveryPlan plan) throws IOException {
+    Lineage source = lineageOf(plan);
+    Set<Lineage> lineages = new LinkedHashSet<>(repository.successions().inUse(source));
+    repository.newest(source.clusterId()).ifPresent(lineages::add);
+    repository.newest(plan.cluster().clusterId()).ifPresent(lineages::add);
+    return lineages;
   }
 
   /** Returns the lineage whose cluster a plan has replaced. */

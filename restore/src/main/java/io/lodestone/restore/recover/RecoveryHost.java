@@ -342,6 +342,12 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
   /** Installs and starts the backup agent, whose settings are back. */
   void startAgent() throws IOException, InterruptedException;
 
+  /** Starts the agent's unit if it is enabled and stopped. Returns whether it was. */
+  boolean startStoppedAgent() throws IOException, InterruptedException;
+
+  /** Returns whether the member's database is too large for it to take writes. */
+  boolean exceedsQuota() throws IOException, InterruptedException;
+
   /** Installs automatic repair, whose drop-in and settings are back. */
   void installRepair() throws IOException, InterruptedException;
 

@@ -1,10 +1,8 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -92,17 +90,7 @@ final class RecoveryJob {
         : options.source.data(plan.point()).reportingTo(options.listener).restore().holderChanges();
   }
 
-  ControlPlaneAdvice controlPlaneAdvice(RecoveryOverview overview) {
-    try {
-      return ControlPlaneAdvice.of(overview, options.source, options.map);
-    } catch (IOException | UncheckedIOException | LodestoneException e) {
-      options.listener.warning("cannot look for control planes in the backup: " + e.getMessage());
-      return ControlPlaneAdvice.NONE;
-    }
-  }
-
-  List<RecoveredMember> run() throws IOException, InterruptedException {
-    return new RecoveryRun(context.hosts(), options.listener)
-        .recover(planned(), !options.restoresAgent, options.quorumTimeout);
+  RecoveryRun.Result run() throws IOException, InterruptedException {
+    return new RecoveryRun(context.hosts(), options).recover(planned());
   }
 }

@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
+import io.lodestone.api.Shortfall;
 import io.lodestone.restore.RestoreListener;
 import io.lodestone.restore.repair.RepairNote;
 import java.util.List;
@@ -21,7 +22,7 @@ public interface RecoveryListener extends RestoreListener {
     BRING_BACK
   }
 
-  /** Reports what the planning waits for, since that can take minutes. */
+  /** Reports what the planning or the run waits for, since that can take minutes. */
   default void planning(String activity) {}
 
   /** Reports that a step begins on a machine. */
@@ -82,17 +83,17 @@ public interface RecoveryListener extends RestoreListener {
     warning(text);
   }
 
-  /** Reports that the backup agent was installed again on this host, and started. */
+  /** Reports that the backup agent was started on this host. */
   default void agentStarted(String host) {}
 
   /** Reports that automatic repair was installed again on this host. */
   default void repairInstalled(String host) {}
 
-  /** Reports that automatic repair was on before this host was replaced, and is off now. */
-  default void repairNotInstalled(String host, String reason) {
-    warning("automatic repair is off on " + host + ": " + reason);
+  /** Reports what a run has left undone or unproved, at its end. Its outcome lists this too. */
+  default void fellShort(Shortfall shortfall) {
+    advice(shortfall.description() + "; " + shortfall.hint(), shortfall.remedies());
   }
 
-  /** Reports that a started agent has backed up the recovered cluster. */
+  /** Reports that an agent has backed up the recovered cluster. */
   default void backupResumed(long revision) {}
 }

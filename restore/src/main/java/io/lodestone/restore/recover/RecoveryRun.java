@@ -1,22 +1,18 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.collect.Comparators;
-import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
+import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.OptionalWrites;
-import io.lodestone.repository.objects.RefusedStoreException;
-import io.lodestone.repository.objects.UnreachableStoreException;
-import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.PointData;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.recover.RecoveryOverview.Remaining;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +24,6 @@ import java.util.stream.IntStream;
 /** Leads all machines through each step before the next one. Confined to one thread. */
 final class RecoveryRun {
 
-  private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PROBE_EVERY = Duration.ofMillis(100);
 
   /** systemd gives up on a member that waits long for its quorum. */
@@ -38,6 +33,7 @@ final class RecoveryRun {
   private static final int RESTARTS_BEFORE_LOG = 3;
 
   private final RecoveryHosts hosts;
+  private final RecoveryOptions options;
   private final Scheduler time;
   private final RecoveryListener listener;
 
@@ -45,18 +41,19 @@ final class RecoveryRun {
     void on(RecoveryHost host) throws IOException, InterruptedException;
   }
 
-  RecoveryRun(RecoveryHosts hosts, RecoveryListener listener) {
+  RecoveryRun(RecoveryHosts hosts, RecoveryOptions options) {
     this.hosts = hosts;
+    this.options = options;
     this.time = hosts.time();
-    this.listener = listener;
+    this.listener = options.listener;
   }
 
-  /**
-   * @param isCopy whether the cluster that is backed up stays in use beside the new one
-   */
-  List<RecoveredMember> recover(
-      RecoveryPlanner.Planned planned, boolean isCopy, Duration quorumTimeout)
-      throws IOException, InterruptedException {
+  /** The members of a run that has ended, and how it turned out. */
+  record Result(List<RecoveredMember> members, RecoveryOutcome outcome) {}
+
+  Result recover(RecoveryPlanner.Planned planned) throws IOException, InterruptedException {
+    boolean isCopy = !options.restoresAgent;
+    Duration quorumTimeout = options.quorumTimeout;
     RecoveryOverview overview = planned.overview();
     RecoverySource source = planned.source();
     if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
@@ -88,20 +85,25 @@ final class RecoveryRun {
     for (RecoveryHosts.Host host : hosts.all()) {
       addMember(members, host, host.steps().finish());
     }
-    Optional<String> withheld =
-        hasOnlyRestoredAgents(overview)
-            ? whyAgentStaysOff(overview.plan(), source)
-            : Optional.empty();
-    if (withheld.isPresent()) {
-      listener.warning(withheld.get());
-    } else {
-      int agents = startAgents(overview);
-      installRepairs(overview);
-      if (agents > 0) {
-        awaitBackup(overview, source);
+    List<Shortfall> shortfalls = shortfallsOf(overview, members);
+    if (!isCopy) {
+      shortfalls.addAll(ControlPlaneAdvice.find(overview, options).shortfalls(overview));
+    }
+    RecoveryOutcome protection = new BackupResumption(hosts, options, planned).run();
+    shortfalls.addAll(protection.shortfalls());
+    return new Result(members, new RecoveryOutcome(protection.backup(), shortfalls));
+  }
+
+  private List<Shortfall> shortfallsOf(RecoveryOverview overview, List<RecoveredMember> members)
+      throws IOException, InterruptedException {
+    List<Shortfall> shortfalls = new ArrayList<>();
+    members.forEach(member -> RecoveryShortfalls.unproved(member).ifPresent(shortfalls::add));
+    for (RecoveryHosts.Host host : members(overview, any -> true)) {
+      if (host.steps().exceedsQuota()) {
+        shortfalls.add(RecoveryShortfalls.overQuota(host.name()));
       }
     }
-    return members;
+    return shortfalls;
   }
 
   /** Giving up an earlier run stops its member if the swap of its data is half done. */
@@ -217,106 +219,6 @@ final class RecoveryRun {
         .inParallel(started, host -> host.steps().startDependents(timeout))
         .values()
         .forEach(warnings -> warnings.forEach(listener::warning));
-  }
-
-  /** Some machines never had an agent, such as control planes with external etcd. */
-  private boolean hasOnlyRestoredAgents(RecoveryOverview overview) throws IOException {
-    List<RecoveryHosts.Host> others = having(overview, host -> !host.restoresAgent());
-    if (others.size() == hosts.all().size()) {
-      return false;
-    }
-    for (RecoveryHosts.Host host : others) {
-      if (host.steps().runsAgent()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** The probes cannot see a cluster in another network, but its backup shows that it runs. */
-  private Optional<String> whyAgentStaysOff(RecoveryPlan plan, RecoverySource source)
-      throws InterruptedException {
-    try {
-      return source
-          .newestPoint()
-          .filter(
-              newest ->
-                  newest.revision() < plan.newRevision()
-                      && newest.knownUntil().isAfter(plan.madeAt()))
-          .map(
-              newest ->
-                  "the original cluster is still being backed up, so this is a copy, and its agent is not started");
-    } catch (IOException
-        | UncheckedIOException
-        | UnreachableStoreException
-        | RefusedStoreException e) {
-      return Optional.of(
-          "the agent is not started, since the repository cannot be asked whether this is a copy: "
-              + e.getMessage()
-              + ". If it answers within ten minutes, run this command again; later, run 'lodestone backup agent'");
-    } catch (LodestoneException e) {
-      // After a loss of data or damage, the backup has no newest point until an agent runs.
-      listener.warning(
-          "cannot tell whether the original cluster is still backed up: " + e.getMessage());
-      return Optional.empty();
-    }
-  }
-
-  /** Returns how many were started. The cluster is back, so a failure is only a warning. */
-  private int startAgents(RecoveryOverview overview) throws InterruptedException {
-    int started = 0;
-    for (int i = 0; i < hosts.all().size(); i++) {
-      RecoveryHosts.Host host = hosts.all().get(i);
-      try {
-        if (overview.hosts().get(i).restoresAgent()) {
-          host.steps().startAgent();
-          listener.agentStarted(host.name());
-          started++;
-        }
-      } catch (IOException | LodestoneException e) {
-        listener.warning("cannot start the backup agent: " + e.getMessage());
-      }
-    }
-    return started;
-  }
-
-  private void installRepairs(RecoveryOverview overview) throws InterruptedException {
-    for (RecoveryHosts.Host host : having(overview, RecoveryOverview.Host::restoresRepair)) {
-      try {
-        host.steps().installRepair();
-        listener.repairInstalled(host.name());
-      } catch (IOException | LodestoneException e) {
-        listener.repairNotInstalled(host.name(), FailureText.reason(e));
-      }
-    }
-  }
-
-  private void awaitBackup(RecoveryOverview overview, RecoverySource source)
-      throws InterruptedException {
-    RecoveryPlan plan = overview.plan();
-    // A store takes its cluster id from its own flags.
-    boolean store = overview.recoversStores();
-    Deadline deadline = time.deadlineAfter(BACKUP_TIMEOUT);
-    String reason = "";
-    while (!deadline.hasPassed()) {
-      try {
-        long revision =
-            source.backedUpSince(plan.madeAt(), id -> store || id == plan.cluster().clusterId());
-        if (revision >= plan.newRevision()) {
-          listener.backupResumed(revision);
-          return;
-        }
-      } catch (IOException | UncheckedIOException | LodestoneException e) {
-        reason = " (" + e.getMessage() + ")";
-      }
-      time.sleep(Duration.ofSeconds(1));
-    }
-    listener.warning(
-        "the recovered cluster is not backed up yet"
-            + reason
-            + "; see 'journalctl -u "
-            + AgentUnit.UNIT
-            + "'");
   }
 
   private void provide(RecoveryPlanner.Planned planned, List<RecoveryHosts.Host> lacking)

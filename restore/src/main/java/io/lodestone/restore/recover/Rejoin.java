@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Shortfall;
 import io.lodestone.restore.rejoin.RejoinJob;
 import java.io.IOException;
 import java.util.List;
@@ -73,6 +74,11 @@ public final class Rejoin implements AutoCloseable {
   @CanIgnoreReturnValue
   public Result run() throws IOException, InterruptedException {
     return job.run();
+  }
+
+  /** Returns what {@link #run} has left undone, such as an agent that does not start. */
+  public List<Shortfall> shortfalls() {
+    return job.shortfalls();
   }
 
   @Override

@@ -28,20 +28,25 @@ final class UndoJob {
     return plannedUndo.get();
   }
 
-  List<RecoveredMember> run() throws IOException, InterruptedException {
+  RecoveryRun.Result run() throws IOException, InterruptedException {
     UndoPlanner.Undo undo = plannedUndo();
     withdraw(undo.undone());
-    RecoveryRun run = new RecoveryRun(context.hosts(), options.listener);
+    RecoveryRun run = new RecoveryRun(context.hosts(), options);
     if (undo.replacement().isPresent()) {
-      return run.recover(undo.replacement().get(), !options.restoresAgent, options.quorumTimeout);
+      return run.recover(undo.replacement().get());
     }
     if (undo.whyRevisionFalls().isPresent()) {
       new UndoPlanner(context.surveyor()).recordReturn(undo.undone());
     }
-    return run.moveBack(
-        context.hosts().all().stream()
-            .filter(host -> host.journal().filter(it -> it.standsFor(undo.undone())).isPresent())
-            .toList());
+    List<RecoveredMember> members =
+        run.moveBack(
+            context.hosts().all().stream()
+                .filter(
+                    host -> host.journal().filter(it -> it.standsFor(undo.undone())).isPresent())
+                .toList());
+    // The old data are back as they were, which may be without a quorum and so without a backup.
+    return new RecoveryRun.Result(
+        members, new RecoveryOutcome(RecoveryOutcome.Backup.UNCHECKED, List.of()));
   }
 
   private void withdraw(RecoveryPlan plan) throws IOException, InterruptedException {

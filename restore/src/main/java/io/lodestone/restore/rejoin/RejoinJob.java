@@ -1,7 +1,7 @@
 package io.lodestone.restore.rejoin;
 
-import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.repository.MemberList;
@@ -23,6 +23,7 @@ import io.lodestone.restore.recover.Journal;
 import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.recover.RecoveryListener;
 import io.lodestone.restore.recover.RecoveryOverview;
+import io.lodestone.restore.recover.RecoveryShortfalls;
 import io.lodestone.restore.recover.Rejoin;
 import io.lodestone.restore.recover.Rejoin.Plan;
 import io.lodestone.restore.recover.Rejoin.Result;
@@ -46,6 +47,7 @@ public final class RejoinJob implements AutoCloseable {
   private final StateDirectory state;
   private final LocalMember member;
   private final Scheduler time;
+  private final List<Shortfall> shortfalls = new ArrayList<>();
   private Optional<Prepared> prepared = Optional.empty();
 
   public record Request(
@@ -316,26 +318,33 @@ public final class RejoinJob implements AutoCloseable {
                     request.timeout());
       }
     }
-    if (restoresAgent) {
-      try {
+    shortfalls.clear();
+    try {
+      if (restoresAgent) {
         member.startAgent();
         listener.agentStarted(machine.hostName());
-      } catch (IOException | LodestoneException e) {
-        listener.warning("cannot start the backup agent: " + e.getMessage());
       }
+    } catch (IOException | LodestoneException e) {
+      shortfalls.add(RecoveryShortfalls.agentNotStarted(machine.hostName(), e));
     }
     if (restoresRepair) {
       try {
         member.installRepair();
         listener.repairInstalled(machine.hostName());
       } catch (IOException | LodestoneException e) {
-        listener.repairNotInstalled(machine.hostName(), FailureText.reason(e));
+        shortfalls.add(RecoveryShortfalls.repairNotInstalled(machine.hostName(), e));
       }
     }
+    shortfalls.forEach(listener::fellShort);
     return new Result(
         journal.newId().orElseThrow(),
         journal.hashKv().orElseThrow(),
         Path.of(journal.installation().dataDirectory(), journal.aside()).toString());
+  }
+
+  /** Returns what the last {@link #run} has left undone. */
+  public List<Shortfall> shortfalls() {
+    return List.copyOf(shortfalls);
   }
 
   @Override

@@ -264,6 +264,11 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   }
 
   @Override
+  public boolean startStoppedAgent() {
+    return false;
+  }
+
+  @Override
   public void installRepair() {
     throw new AssertionError("no survey has asked for a repair");
   }

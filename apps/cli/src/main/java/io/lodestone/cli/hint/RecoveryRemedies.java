@@ -21,6 +21,10 @@ final class RecoveryRemedies {
       case REJOIN -> "lodestone recover --rejoin";
       case REJOIN_POD ->
           "delete this member's PersistentVolumeClaim and its pod, or move 'member' off its volume and run this again; if it was removed, first run 'etcdctl member add'";
+      case INSTALL_AGENT ->
+          "sudo lodestone init REPOSITORY --keyset FILE --service, with your earlier --keep";
+      case CHECK_BACKUP -> "lodestone status";
+      case COMPARE_MEMBERS -> "lodestone inspect";
       case INSTALL_REPAIR -> "sudo lodestone init --auto-repair";
       case NAME_HEALTHY_MEMBER -> "name a running member with --via";
       case REMOVE_MEMBER -> "lodestone ctl member remove ID";

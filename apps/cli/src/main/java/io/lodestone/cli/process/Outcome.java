@@ -4,6 +4,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.Shortfall;
 import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.output.Report;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -15,6 +16,19 @@ public record Outcome(List<Shortfall> shortfalls) {
 
   public Outcome {
     shortfalls = List.copyOf(shortfalls);
+  }
+
+  /** Adds the list {@code shortfalls} for programs. People get them from {@link #finish}. */
+  public Report addTo(Report report) {
+    for (Shortfall shortfall : shortfalls) {
+      report.row(
+          "shortfalls",
+          "description",
+          RedactedAddresses.text(shortfall.description()),
+          "hint",
+          Hints.of(shortfall.hint(), shortfall.remedies()));
+    }
+    return report.list("shortfalls").omitFromText("shortfalls");
   }
 
   /** Prints each shortfall with its hint, and returns the exit code. Print nothing afterwards. */

@@ -1,9 +1,11 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.Outcome;
 import io.lodestone.cli.restore.LeaseHolderReport;
 import io.lodestone.restore.recover.RecoveredMember;
 import io.lodestone.restore.recover.Recovery;
+import io.lodestone.restore.recover.RecoveryOutcome;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.revisions.leases.HolderChanges;
@@ -15,7 +17,7 @@ import java.util.Optional;
 /** Implements {@code recover} without a mode, which brings a whole cluster back. */
 record ClusterRecovery(PointOptions options, PrintWriter err) implements RecoverySession.Work {
   @Override
-  public void run(RecoverySession session) throws IOException, InterruptedException {
+  public Outcome run(RecoverySession session) throws IOException, InterruptedException {
     Recovery recovery = session.recovery();
     RecoveryDisplay display = session.display();
     if (session.dryRun()) {
@@ -32,19 +34,19 @@ record ClusterRecovery(PointOptions options, PrintWriter err) implements Recover
       Report report = RecoveryReports.of(overview.plan(), point).omitFromText("restoredRevision");
       holders.ifPresent(changes -> LeaseHolderReport.addTo(report, changes));
       session.output().print(report);
-      return;
+      return Outcome.COMPLETE;
     }
     if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
       session.confirm();
     }
     List<RecoveredMember> members = recovery.run();
-    List<String> withoutAgent = recovery.hostsWithoutAgent();
-    Report.Worded backup = display.backupState(overview, withoutAgent).label();
-    session
-        .output()
-        .print(
-            RecoveryReports.withMembers(
-                RecoveryReports.of(overview.plan(), point).fact("backup", backup), members));
-    display.nextSteps(overview, members, withoutAgent);
+    RecoveryOutcome result = recovery.outcome();
+    Outcome outcome = new Outcome(result.shortfalls());
+    Report report =
+        RecoveryReports.of(overview.plan(), point)
+            .fact("backup", RecoveryReports.label(result.backup()));
+    session.output().print(outcome.addTo(RecoveryReports.withMembers(report, members)));
+    display.nextSteps(overview, result);
+    return outcome;
   }
 }

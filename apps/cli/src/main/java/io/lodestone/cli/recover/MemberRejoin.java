@@ -1,6 +1,7 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.Outcome;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.Rejoin;
@@ -14,7 +15,7 @@ import java.util.List;
  */
 record MemberRejoin(List<String> via) implements RecoverySession.Work {
   @Override
-  public void run(RecoverySession session) throws IOException, InterruptedException {
+  public Outcome run(RecoverySession session) throws IOException, InterruptedException {
     Recovery recovery = session.recovery();
     RecoveryDisplay display = session.display();
 
@@ -35,10 +36,12 @@ record MemberRejoin(List<String> via) implements RecoverySession.Work {
             .fact("hashKv", String.valueOf(result.hashKv()))
             .fact("aside", result.aside());
       }
-      session.output().print(report);
+      Outcome outcome = new Outcome(member.shortfalls());
+      session.output().print(outcome.addTo(report));
       if (!session.dryRun()) {
         display.printLeftToDo();
       }
+      return outcome;
     }
   }
 }

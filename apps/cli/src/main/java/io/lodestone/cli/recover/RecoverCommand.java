@@ -7,6 +7,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Outcome;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.RepositoryRequest;
@@ -219,7 +220,8 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
                 point.target()),
             point.volumes(resetRootPassword),
             machines,
-            output);
+            output,
+            command.commandLine().getErr());
     return statefulSet.run(
         client -> dryRun ? recovery.printManifests(client) : recovery.run(client, yes));
   }
@@ -230,6 +232,7 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
             standardInput(),
             command.commandLine().getErr(),
             !yes && ProgressDisplay.isShown() && !source.readsStandardInput());
+    Outcome outcome;
     try (RecoveryDisplay display = new RecoveryDisplay(command);
         Recovery recovery =
             Recovery.from(
@@ -240,9 +243,9 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
           .withStoreFormat(DataDirectorySink::new)
           .spoolingIn(source.scratch())
           .reportingTo(display);
-      work.run(new RecoverySession(recovery, display, questions, output, yes, dryRun));
-      return ExitCodes.DONE;
+      outcome = work.run(new RecoverySession(recovery, display, questions, output, yes, dryRun));
     }
+    return outcome.finish(command.commandLine().getErr());
   }
 
   private static BufferedReader standardInput() {

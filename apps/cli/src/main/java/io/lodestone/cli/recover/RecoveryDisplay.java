@@ -4,17 +4,16 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.api.ShellWords;
+import io.lodestone.api.Shortfall;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.ProgressDisplay;
-import io.lodestone.cli.output.Report;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.machine.ssh.SshLogin;
-import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.recover.ControlPlaneAdvice;
-import io.lodestone.restore.recover.RecoveredMember;
 import io.lodestone.restore.recover.RecoveryListener;
 import io.lodestone.restore.recover.RecoveryListener.Step;
+import io.lodestone.restore.recover.RecoveryOutcome;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryOverview.Remaining;
 import io.lodestone.restore.recover.RecoveryPlan;
@@ -26,7 +25,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -37,28 +35,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   private final PrintWriter err;
   private List<String> elsewhere = List.of();
   private List<String> leftOut = List.of();
-  private List<String> toRestart = List.of();
   private final Set<String> withControlPlane = new HashSet<>();
   private final Set<String> shownSteps = new HashSet<>();
   private final List<String> leftToDo = new ArrayList<>();
-  private boolean startedAgent;
-  private boolean backedUp;
-
-  /** What is known about the backup of the recovered cluster. */
-  enum BackupState {
-    RESUMED,
-    /** An agent was running already, and was not waited for. */
-    UNCHECKED,
-    /** An agent was started, and has stored nothing in time. */
-    NOT_WRITING,
-    NO_AGENT;
-
-    Report.Worded label() {
-      String code = name().toLowerCase(Locale.ROOT).replace('_', '-');
-      return new Report.Worded(
-          code, this == UNCHECKED ? "its agent kept running, and was not checked" : code);
-    }
-  }
 
   RecoveryDisplay(CommandSpec command) {
     super(command);
@@ -110,7 +89,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   }
 
   void advise(ControlPlaneAdvice advice) {
-    toRestart = advice.leftOut();
+    List<String> toRestart = advice.leftOut();
     if (!toRestart.isEmpty()) {
       warning(
           "the control planes on "
@@ -120,8 +99,6 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     if (advice.etcdHasMoved() && withControlPlane.isEmpty()) {
       warning(
           "etcd has moved since this point, and the plan has no control plane from which to correct kubeadm-config: add them to --hosts");
-      leftToDo.add(
-          "before the next 'kubeadm upgrade' or 'kubeadm join', make the section etcd match the API server's --etcd-* flags: kubectl -n kube-system edit configmap kubeadm-config");
     } else if (advice.etcdHasMoved()) {
       err.println("In Kubernetes:");
       line(
@@ -188,7 +165,6 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
 
   @Override
   public void agentStarted(String host) {
-    startedAgent = true;
     err.println(KeyText.visible(host + ": started the backup agent"));
   }
 
@@ -197,12 +173,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     err.println(KeyText.visible(host + ": installed automatic repair"));
   }
 
+  /** Does nothing, since the command prints its shortfalls last. */
   @Override
-  public void repairNotInstalled(String host, String reason) {
-    RecoveryListener.super.repairNotInstalled(host, reason);
-    leftToDo.add(
-        "turn automatic repair on again on " + host + ": sudo lodestone init --auto-repair");
-  }
+  public void fellShort(Shortfall shortfall) {}
 
   void printLeftToDo() {
     leftToDo.forEach(step -> err.println(KeyText.visible("next:  " + step)));
@@ -210,17 +183,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
 
   @Override
   public void backupResumed(long revision) {
-    backedUp = true;
     err.println("the agent has backed up revision " + revision);
-  }
-
-  BackupState backupState(RecoveryOverview overview, List<String> withoutAgent) {
-    if (startedAgent) {
-      return backedUp ? BackupState.RESUMED : BackupState.NOT_WRITING;
-    }
-    return withoutAgent.size() < overview.hosts().size()
-        ? BackupState.UNCHECKED
-        : BackupState.NO_AGENT;
   }
 
   void rejoinPlan(Rejoin.Plan plan) {
@@ -366,47 +329,13 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     show(rows);
   }
 
-  void warnOfUnverified(List<RecoveredMember> members) {
-    for (RecoveredMember member : members) {
-      member
-          .proof()
-          .filter(proof -> proof.hash().isEmpty())
-          .ifPresent(
-              proof ->
-                  warning(
-                      member.member()
-                          + " has a quorum, but could not be verified: "
-                          + proof.remark()));
-    }
-  }
-
-  void nextSteps(
-      RecoveryOverview overview, List<RecoveredMember> members, List<String> withoutAgent) {
-    warnOfUnverified(members);
-    if (!toRestart.isEmpty()) {
-      err.println(
-          KeyText.visible(
-              "next:  restart kube-apiserver, kube-controller-manager and kube-scheduler on "
-                  + String.join(", ", toRestart)));
-    }
+  /** Prints what is optional. What is necessary is among the shortfalls. */
+  void nextSteps(RecoveryOverview overview, RecoveryOutcome outcome) {
     printLeftToDo();
-    BackupState backup = backupState(overview, withoutAgent);
-    if (backup != BackupState.NO_AGENT) {
-      err.println("next:  check the backup with 'lodestone status'");
-    } else if (overview.plan().point().lineage().isEmpty()) {
+    if (outcome.backup() == RecoveryOutcome.Backup.NO_AGENT
+        && outcome.shortfalls().isEmpty()
+        && overview.plan().point().lineage().isEmpty()) {
       err.println("next:  set up backups: lodestone init --help");
-    } else if (overview.hosts().stream().anyMatch(RecoveryOverview.Host::restoresAgent)) {
-      err.println(
-          "next:  check the repository in "
-              + AgentUnit.SETTINGS
-              + ", then start the agents with 'lodestone init --hosts'");
-    } else {
-      warning("no backup agent runs on " + String.join(", ", withoutAgent));
-      err.println(
-          KeyText.visible(
-              "next:  start the agent or restart 'backup run'. On a replaced machine: lodestone init "
-                  + ShellWords.quote(overview.plan().point().source())
-                  + " --keyset FILE --service, with your earlier --keep"));
     }
     if (!leftOut.isEmpty()) {
       err.println(
@@ -416,10 +345,5 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                   + " or their replacements, one at a time; or join new machines, then 'lodestone init --hosts'"));
     }
     err.println("next:  delete the old data once you no longer need --undo");
-    if (backup == BackupState.NOT_WRITING) {
-      warning("the cluster is back, but it is NOT BACKED UP: its agent has stored nothing yet");
-    } else if (backup == BackupState.NO_AGENT) {
-      warning("the cluster is back, but it is NOT BACKED UP, unless an agent runs elsewhere");
-    }
   }
 }

@@ -3,8 +3,10 @@ package io.lodestone.cli.recover;
 import io.lodestone.cli.output.Report;
 import io.lodestone.restore.recover.HashProof;
 import io.lodestone.restore.recover.RecoveredMember;
+import io.lodestone.restore.recover.RecoveryOutcome;
 import io.lodestone.restore.recover.RecoveryPlan;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Builds the reports of a recovery and of its undo. Stateless. */
@@ -19,6 +21,10 @@ final class RecoveryReports {
         .fact("stateOf", point.stateAt())
         .fact("leftOutRevisions", point.lostRevisions())
         .fact("revision", plan.newRevision());
+  }
+
+  static String label(RecoveryOutcome.Backup backup) {
+    return backup.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   static Report withMembers(Report report, List<RecoveredMember> members) {

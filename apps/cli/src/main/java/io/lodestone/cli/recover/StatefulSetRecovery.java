@@ -1,18 +1,24 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.api.Quantities;
+import io.lodestone.api.Shortfall;
 import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Outcome;
 import io.lodestone.operator.client.StatefulSetClient;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.operator.client.SubmittedRestore;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.RestoreResource;
+import io.lodestone.restore.recover.RecoveryOutcome.Backup;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Implements {@code recover --statefulset}. */
@@ -21,7 +27,8 @@ record StatefulSetRecovery(
     StatefulSetRestore.Source source,
     StatefulSetRestore.Volumes volumes,
     MachineOptions machines,
-    OutputOption output) {
+    OutputOption output,
+    PrintWriter err) {
   int printManifests(StatefulSetClient client) throws IOException {
     output.printManifests(StatefulSetRestore.of(client, source).manifests(volumes));
     return ExitCodes.DONE;
@@ -40,8 +47,29 @@ record StatefulSetRecovery(
       submitted.confirm(plan);
     }
     RestoreResource done = submitted.awaitEnd();
-    output.print(report(done.getStatus(), resumeBackup(client, restore, done), client.podNames()));
-    return ExitCodes.DONE;
+    Backup backup = resumeBackup(client, restore, done);
+    Outcome outcome = new Outcome(shortfalls(client, done.getStatus(), backup));
+    output.print(outcome.addTo(report(done.getStatus(), backup, client.podNames())));
+    return outcome.finish(err);
+  }
+
+  private static List<Shortfall> shortfalls(
+      StatefulSetClient client, EtcdRestoreStatus status, Backup backup) {
+    List<Shortfall> shortfalls = new ArrayList<>();
+    if (!status.hashKvEqual.orElse(false)) {
+      shortfalls.add(
+          new Shortfall(
+              "the members run, but their HashKV could not be verified",
+              "compare the members, as root if they need a login",
+              RecoveryRemedy.COMPARE_MEMBERS));
+    }
+    if (backup == Backup.NOT_WRITING) {
+      shortfalls.add(
+          new Shortfall(
+              "the cluster is back, but it is NOT BACKED UP yet",
+              "see lodestone status --statefulset " + client.name()));
+    }
+    return shortfalls;
   }
 
   private void show(StatefulSetClient client, StatefulSetRestore restore, RestoreResource plan) {
@@ -75,11 +103,11 @@ record StatefulSetRecovery(
     SubmittedRestore.warnings(plan).forEach(warning -> target.say("warning: " + warning));
   }
 
-  private RecoveryDisplay.BackupState resumeBackup(
+  private Backup resumeBackup(
       StatefulSetClient client, StatefulSetRestore restore, RestoreResource done)
       throws InterruptedException {
     if (!restore.hasBackup() && !machines.startsAgent()) {
-      return RecoveryDisplay.BackupState.NO_AGENT;
+      return Backup.NO_AGENT;
     }
     boolean resumed = restore.resumeBackup(done);
     if (!restore.hasBackup()) {
@@ -90,16 +118,10 @@ record StatefulSetRecovery(
               + client.name()
               + " --keep RULES --slack URL --auto-repair");
     }
-    if (!resumed) {
-      target.say(
-          "warning: the restored cluster is not backed up yet; see lodestone status --statefulset "
-              + client.name());
-    }
-    return resumed ? RecoveryDisplay.BackupState.RESUMED : RecoveryDisplay.BackupState.NOT_WRITING;
+    return resumed ? Backup.RESUMED : Backup.NOT_WRITING;
   }
 
-  private static Report report(
-      EtcdRestoreStatus status, RecoveryDisplay.BackupState backup, List<String> pods) {
+  private static Report report(EtcdRestoreStatus status, Backup backup, List<String> pods) {
     RestorePoint point = status.point.orElseThrow();
     EtcdRestoreStatus.ExpectedHash hash = status.hashKv.orElseThrow();
     Report report =
@@ -108,7 +130,7 @@ record StatefulSetRecovery(
     report
         .fact("leftOutRevisions", point.leftOutRevisions())
         .fact("revision", hash.revision())
-        .fact("backup", backup.label());
+        .fact("backup", RecoveryReports.label(backup));
     boolean proved = status.hashKvEqual.orElse(false);
     // With two candidates, the status does not say which one the members' release computes.
     String value = proved && hash.hashes().size() == 1 ? String.valueOf(hash.hashes().get(0)) : "";

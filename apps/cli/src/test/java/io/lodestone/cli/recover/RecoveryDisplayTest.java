@@ -2,7 +2,6 @@ package io.lodestone.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.cli.recover.RecoveryDisplay.BackupState;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.recover.RecoveryPlan;
@@ -34,18 +33,6 @@ final class RecoveryDisplayTest {
 
     display.plan(overview(Origin.NEW), POINT);
     assertThat(err.toString()).contains("m2, m3 must be recovered too", "lost for good");
-  }
-
-  @Test
-  void endsWithWarningUntilAgentHasWritten() {
-    RecoveryOverview overview = overview(Origin.NEW);
-    display.agentStarted("host");
-    display.nextSteps(overview, List.of(), List.of());
-    assertThat(err.toString().lines()).last().asString().contains("NOT BACKED UP");
-    assertThat(display.backupState(overview, List.of()).label().code()).isEqualTo("not-writing");
-
-    display.backupResumed(2_000_000_000);
-    assertThat(display.backupState(overview, List.of())).isEqualTo(BackupState.RESUMED);
   }
 
   private static RecoveryOverview overview(Origin origin) {

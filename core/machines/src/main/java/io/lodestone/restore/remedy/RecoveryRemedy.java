@@ -37,6 +37,12 @@ public enum RecoveryRemedy implements Remedy {
   RECOVER_BY_HAND,
   /** Rejoin a member in a pod, whose etcd Lodestone cannot stop or start. */
   REJOIN_POD,
+  /** Install and start the backup agent. */
+  INSTALL_AGENT,
+  /** Ask for the verdict on the backup. */
+  CHECK_BACKUP,
+  /** Check that the members have the same data. */
+  COMPARE_MEMBERS,
   /** Write the units of automatic repair again. */
   INSTALL_REPAIR
 }

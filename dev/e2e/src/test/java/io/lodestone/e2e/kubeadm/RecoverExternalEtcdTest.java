@@ -177,6 +177,8 @@ final class RecoverExternalEtcdTest {
             + folder.resolve("ssh_config"));
     words.addAll(backup());
     words.addAll(List.of(options));
-    return Cli.run(words.toArray(String[]::new)).succeeded();
+    Cli.Outcome outcome = Cli.run(words.toArray(String[]::new));
+    SystemdMachine.requireOnlyAgentMissing(outcome.err());
+    return outcome;
   }
 }

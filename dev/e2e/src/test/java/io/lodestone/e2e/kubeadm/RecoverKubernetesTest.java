@@ -324,11 +324,12 @@ final class RecoverKubernetesTest {
         .hasMessageContaining("kube-apiserver.service is not ready");
     machine.run("lodestone recover --undo --yes");
 
-    String output = machine.run("lodestone recover --yes --replace-files" + backup());
+    String output =
+        machine.recoverWithoutAgent("lodestone recover --yes --replace-files" + backup());
 
     LOG.warn(output);
     assertThat(kubectl("get secrets")).contains("precious");
-    assertThat(output).contains("no backup agent runs on cp1");
+    assertThat(output).contains("no agent runs on cp1");
     machine.run("lodestone recover --undo --yes");
     assertThat(machine.run("cat " + PKI + "api.key")).startsWith("broken");
   }

@@ -180,6 +180,23 @@ public final class SystemdMachine implements AutoCloseable {
     return ProgramRunner.run(within(line));
   }
 
+  /** Fails unless this recovery ends with nothing left to do but to start an agent. */
+  @CanIgnoreReturnValue
+  public String recoverWithoutAgent(String line) throws IOException, InterruptedException {
+    return requireOnlyAgentMissing(run(line + "; test $? = 3"));
+  }
+
+  /** Returns the output of a recovery, if its one shortfall is that no agent runs. */
+  @CanIgnoreReturnValue
+  public static String requireOnlyAgentMissing(String output) {
+    assertThat(output.lines().filter(line -> line.startsWith("error: ")))
+        .as(output)
+        .singleElement()
+        .asString()
+        .contains("NOT BACKED UP");
+    return output;
+  }
+
   @Override
   public void close() throws IOException {
     if (script.isPresent()) {

@@ -140,7 +140,7 @@ final class RecoverBareMachineTest {
       machine.run("rke2-killall.sh");
     }
 
-    assertThat(machine.run("lodestone recover --yes --output json" + backup))
+    assertThat(machine.recoverWithoutAgent("lodestone recover --yes --output json" + backup))
         .contains("\"proved\" : true", "\"backup\" : \"no-agent\"", "NOT BACKED UP");
     assertThat(machine.run(etcdctl(ca, client) + "get precious")).contains("42");
     assertThat(machine.run("stat -c '%U %a' " + client + ".key"))
@@ -181,7 +181,7 @@ final class RecoverBareMachineTest {
       machine.write(server + "/cred/passwd", "rotated");
 
       assertThat(
-              machine.run(
+              machine.recoverWithoutAgent(
                   "lodestone recover --yes --replace-running --quorum-timeout 1m --output json"
                       + backup))
           .contains("\"proved\" : true");

@@ -158,7 +158,7 @@ final class RecoverIfNeededTest {
                 ":",
                 "lodestone recover --undo --yes && ! systemctl start etcd1 && ! systemctl start etcd1"))
         .contains("an undo has put");
-    machine.run("lodestone recover --yes");
+    machine.recoverWithoutAgent("lodestone recover --yes");
     assertThat(keys()).hasSize(31);
   }
 

@@ -98,6 +98,7 @@ final class RecoveredControlPlaneTest {
   private List<String> lodestone(KubernetesNode node, String line) {
     String[] words =
         (line
+                + (line.startsWith("recover") ? " --no-agent" : "")
                 + " --repository="
                 + folder.resolve("backup")
                 + " --keyset="

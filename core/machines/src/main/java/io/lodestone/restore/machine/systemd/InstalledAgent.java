@@ -55,6 +55,19 @@ public record InstalledAgent(Machine machine, Path settings, Map<String, String>
     new Systemctl(machine).run("try-reload-or-restart", "--", AgentUnit.UNIT);
   }
 
+  /**
+   * Starts an agent that is enabled and stopped, and returns whether it was. One that is disabled
+   * has been moved or retired, or a package has only brought its unit.
+   */
+  public boolean startIfStopped() throws IOException, InterruptedException {
+    SystemdService service = service();
+    if (service.wanted() || !new Systemctl(machine).isEnabled(AgentUnit.UNIT)) {
+      return false;
+    }
+    service.start(machine);
+    return true;
+  }
+
   public void enableAndStart() throws IOException, InterruptedException {
     service().enableAndStart(machine);
   }

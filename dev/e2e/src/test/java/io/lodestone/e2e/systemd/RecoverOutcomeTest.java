@@ -1,0 +1,71 @@
+package io.lodestone.e2e.systemd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lodestone.e2e.lab.SystemdMachine;
+import io.lodestone.sandbox.EtcdRelease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a recovery with default options does to the writes and the backup of a real agent. */
+@Tag("slow")
+@EnabledIf("io.lodestone.e2e.lab.SystemdMachine#isPossible")
+final class RecoverOutcomeTest {
+  private static final String LODESTONE =
+      "JAVA_OPTS='-XX:TieredStopAtLevel=1 -Dlodestone.launcher=/usr/local/bin/lodestone' lodestone ";
+  private static final String ETCDCTL = EtcdRelease.of("3.5").etcdctl() + " ";
+  private static final String LOSE_DATA = "systemctl stop etcd && rm -r /var/lib/etcd/member";
+
+  @TempDir Path folder;
+  private SystemdMachine machine;
+
+  @BeforeEach
+  void backUp() throws Exception {
+    machine = new SystemdMachine(folder.resolve("original"), "host");
+    machine.unit("etcd", "Type=notify\nExecStart=/usr/local/bin/etcd --data-dir /var/lib/etcd\n");
+    machine.boot("--net");
+    machine.run("systemctl start etcd && " + ETCDCTL + "put owner production");
+    machine.run(LODESTONE + "init " + folder.resolve("backup") + " --service --etcd-binary=none");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    machine.close();
+  }
+
+  private static String run(SystemdMachine on, String arguments, int exitCode) throws Exception {
+    return on.run(LODESTONE + arguments + " 2>&1; test $? = " + exitCode);
+  }
+
+  private void awaitBackupOf(String key) throws Exception {
+    machine.run(ETCDCTL + "put " + key + " written");
+    await()
+        .atMost(SystemdMachine.TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreException(IOException.class)
+        .until(() -> run(machine, "backup get " + key, 0).contains("written"));
+  }
+
+  @Test
+  @Tag("ci")
+  void startsEnabledAgentAndFailsWithoutOne() throws Exception {
+    machine.run("systemctl disable --now lodestone-agent && " + LOSE_DATA);
+
+    String said = run(machine, "recover --yes --output json", 3);
+    assertThat(said).contains("\"backup\" : \"no-agent\"", "\"shortfalls\" : [ {", "NOT BACKED UP");
+    assertThat(said.lines()).last().asString().startsWith("hint:").contains("lodestone init");
+
+    machine.run("systemctl enable lodestone-agent");
+    assertThat(run(machine, "recover --yes --output json", 0))
+        .contains("\"backup\" : \"resumed\"", "\"shortfalls\" : [ ]");
+    awaitBackupOf("last");
+  }
+}
