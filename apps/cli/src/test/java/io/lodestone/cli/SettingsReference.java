@@ -39,6 +39,7 @@ final class SettingsReference {
           "apps/console/src/main/java/io/lodestone/console/config",
           "core/client/src/main/java/io/lodestone/client/ClusterAccess.java",
           "core/client/src/main/java/io/lodestone/client/ClusterLogin.java",
+          "core/machines/src/main/java/io/lodestone/restore/settings/AgentSettings.java",
           "core/repository/src/main/java/io/lodestone/repository/RepositoryReference.java");
   private static final Pattern CONSTANT = Pattern.compile("\"([a-z][a-z-]*)\"");
   private static final Pattern TABLE =
