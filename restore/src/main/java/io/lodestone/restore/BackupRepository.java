@@ -3,12 +3,15 @@ package io.lodestone.restore;
 import com.google.common.base.Preconditions;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.DownloadCache;
 import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.ForeignBackupException;
 import io.lodestone.repository.LaterLineages;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.OptionalWrites;
@@ -239,6 +242,24 @@ public final class BackupRepository extends RestoreSource {
       throws IOException {
     try (Repository repository = open(openStore(), warnings)) {
       return LaterLineages.warning(repository, point.lineage());
+    }
+  }
+
+  /** Whether a point is in the history of a running cluster, or of one that it has replaced. */
+  boolean isBackupOf(EtcdConnection running, BackupPoint point) throws IOException {
+    try (Repository repository = open(openStore(), warning -> {})) {
+      long history =
+          Lineage.history(running.clusterId(), repository.source(point.lineage()).prefix());
+      ConfiguredCluster connected = ConfiguredCluster.here(Optional.empty(), running.endpoints());
+      return repository.newestOwnedBy(history, connected, running::range).isPresent()
+          && (point.lineage().clusterId() == history
+              || repository
+                  .resolver(Clock.systemUTC())
+                  .ofCluster(history)
+                  .lineages()
+                  .contains(point.lineage()));
+    } catch (ForeignBackupException e) {
+      return false; // Another cluster has the same id.
     }
   }
 

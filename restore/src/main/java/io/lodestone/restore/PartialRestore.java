@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.RecoveryTarget;
@@ -10,6 +11,7 @@ import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.keys.SelectedKeys;
+import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.restore.root.Workspace;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.files.DiskReserve;
@@ -36,6 +38,7 @@ public final class PartialRestore {
   private final KeyRestoreRules rules;
   private final Path spoolDirectory;
   private final Request request;
+  private final boolean namedCluster;
 
   /** Provides a connection for the duration of some work. */
   @FunctionalInterface
@@ -58,7 +61,8 @@ public final class PartialRestore {
         cluster,
         KeyRestoreRules.MISSING_ONLY,
         RestoreSource.temporaryDirectory(),
-        new Request(restore.point(), Optional.empty(), Long.MAX_VALUE));
+        new Request(restore.point(), Optional.empty(), Long.MAX_VALUE),
+        /* namedCluster= */ true);
   }
 
   private PartialRestore(
@@ -67,13 +71,15 @@ public final class PartialRestore {
       Cluster cluster,
       KeyRestoreRules rules,
       Path spoolDirectory,
-      Request request) {
+      Request request,
+      boolean namedCluster) {
     this.restore = restore;
     this.selection = selection;
     this.cluster = cluster;
     this.rules = rules;
     this.spoolDirectory = spoolDirectory;
     this.request = request;
+    this.namedCluster = namedCluster;
   }
 
   static Cluster connectingTo(ClientOptions options) {
@@ -87,19 +93,30 @@ public final class PartialRestore {
 
   /** Sets what may be changed. By default, only missing keys are created. */
   public PartialRestore withRules(KeyRestoreRules chosen) {
-    return new PartialRestore(restore, selection, cluster, chosen, spoolDirectory, request);
+    return new PartialRestore(
+        restore, selection, cluster, chosen, spoolDirectory, request, namedCluster);
+  }
+
+  /**
+   * For an address that nobody has chosen for this restore, such as a saved one. Rules that
+   * overwrite or delete are then refused, unless the source is known to be that cluster's backup.
+   */
+  public PartialRestore assumingOwnCluster() {
+    return new PartialRestore(
+        restore, selection, cluster, rules, spoolDirectory, request, /* namedCluster= */ false);
   }
 
   /** Keeps the selected keys below this folder meanwhile, instead of the temporary directory. */
   public PartialRestore spoolingTo(Path folder) {
-    return new PartialRestore(restore, selection, cluster, rules, folder, request);
+    return new PartialRestore(restore, selection, cluster, rules, folder, request, namedCluster);
   }
 
   /** Undoes the deletion that began right after this revision, whatever the restore's point. */
   public PartialRestore undoingDeletionAfter(long revision) {
     Request undo =
         new Request(request.asked, Optional.of(DeletionChoice.after(revision)), Long.MAX_VALUE);
-    return new PartialRestore(restore, selection, cluster, rules, spoolDirectory, undo);
+    return new PartialRestore(
+        restore, selection, cluster, rules, spoolDirectory, undo, namedCluster);
   }
 
   /**
@@ -111,7 +128,8 @@ public final class PartialRestore {
    */
   public PartialRestore asLocated(RecoveryTarget asked, long end) {
     Request located = new Request(asked, Optional.empty(), end);
-    return new PartialRestore(restore, selection, cluster, rules, spoolDirectory, located);
+    return new PartialRestore(
+        restore, selection, cluster, rules, spoolDirectory, located, namedCluster);
   }
 
   /** Returns the result that {@link #run} would have now, and changes nothing. */
@@ -150,7 +168,7 @@ public final class PartialRestore {
     RestoreListener listener = restore.listener();
     OpenedSource opened = open(work);
     Optional<BackupPoint> point = opened.point();
-    try (SelectedKeys selected = select(opened, work.resolve("selected"))) {
+    try (SelectedKeys selected = select(opened, connection, work.resolve("selected"))) {
       if (restore.point().revision().isEmpty() && restore.point().time().isEmpty()) {
         point
             .flatMap(BackupPoint::tail)
@@ -179,11 +197,30 @@ public final class PartialRestore {
     return deleted.isPresent() ? deleted.get() : restore.open(Optional.empty());
   }
 
-  private SelectedKeys select(OpenedSource opened, Path directory)
+  /** Only a repository says whose backup it is. */
+  private void requireOwnCluster(EtcdConnection connection, Optional<BackupPoint> point)
+      throws IOException {
+    if (point.isPresent()
+        && restore.source() instanceof BackupRepository repository
+        && repository.isBackupOf(connection, point.get())) {
+      return;
+    }
+    throw new LodestoneException(
+            "the source is not known to be a backup of the cluster at "
+                + connection.endpoints()
+                + ", so no key is overwritten or deleted there",
+            "if you mean this cluster, name its endpoints")
+        .remediedBy(RestoreRemedy.NAME_ENDPOINTS);
+  }
+
+  private SelectedKeys select(OpenedSource opened, EtcdConnection connection, Path directory)
       throws IOException, InterruptedException {
     try (opened;
         RevisionStream source =
             rules.grantLeases() ? opened.withLeases(restore.leaseRules()) : opened) {
+      if (!namedCluster && (rules.overwrite() || rules.deleteExtra())) {
+        requireOwnCluster(connection, opened.point());
+      }
       restore.listener().opened(opened.point());
       return Interrupts.checked(() -> SelectedKeys.read(source, selection, directory, rows -> {}));
     }

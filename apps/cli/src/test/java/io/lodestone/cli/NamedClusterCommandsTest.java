@@ -222,6 +222,55 @@ final class NamedClusterCommandsTest {
   }
 
   @Test
+  void overwritesKeysOfAnotherClusterOnlyIfItIsNamed() throws Exception {
+    init().succeeded();
+    String restore = "restore keys --prefix / --overwrite --delete-extra --at 2";
+    etcd.etcdctl("put", "/greeting", "changed");
+    run(restore).succeeded();
+    assertThat(etcd.etcdctl("get", "/greeting")).contains("hello");
+
+    try (EtcdCluster other =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("other")).token("other").start()) {
+      other.etcdctl("put", "/own", "stays");
+      String address = other.endpoints().get(0);
+      Files.writeString(
+          settings(), Files.readString(settings()).replace(etcd.endpoints().get(0), address));
+
+      Cli.Outcome refused = run(restore);
+
+      assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
+      assertThat(refused.err()).contains("not known to be a backup of", "--endpoints");
+      assertThat(other.etcdctl("get", "--prefix", "/")).contains("stays").doesNotContain("hello");
+      run(restore, "--cluster", "prod", "--endpoints", address).succeeded();
+      assertThat(other.etcdctl("get", "--prefix", "/")).contains("hello").doesNotContain("stays");
+    }
+  }
+
+  @Test
+  void overwritesKeysOfClusterThatContinuesTheBackup() throws Exception {
+    init().succeeded();
+    String first = run("backup snapshot -o json").succeeded().json().get("lineage").asText();
+    try (Restored restored =
+        Restored.startWith(
+            etcd.release(),
+            folder.resolve("restored"),
+            "--repository=" + backups(),
+            "--keyset=" + folder.resolve("etc/prod.keyset.json"))) {
+      EtcdCluster successor = restored.cluster();
+      Files.writeString(
+          settings(),
+          Files.readString(settings())
+              .replace(etcd.endpoints().get(0), successor.endpoints().get(0)));
+      successor.etcdctl("put", "/greeting", "spoiled");
+      run("backup snapshot").succeeded();
+
+      run("restore keys /greeting --overwrite --lineage", first).succeeded();
+
+      assertThat(successor.etcdctl("get", "/greeting")).contains("hello");
+    }
+  }
+
+  @Test
   void reportsKeysetThatCannotDecryptBackup() throws Exception {
     init().succeeded();
     Path keyset = folder.resolve("etc/prod.keyset.json");

@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.Internal;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.detour.DetouringStream;
@@ -163,6 +164,14 @@ public final class RepositorySource implements RevisionSource {
   /** The bases of the whole lineage with their logs, wherever this source is cut. */
   public RecoveryPointIndex recoveryPoints() throws IOException {
     return RecoveryPointIndex.read(log());
+  }
+
+  /** The prefix of the keys that the lineage has; empty if it has a whole cluster. */
+  public Optional<ByteString> prefix() throws IOException {
+    return recoveryPoints()
+        .newest()
+        .map(RecoverableRange::prefix)
+        .filter(found -> !found.isEmpty());
   }
 
   /** What agents have noted about the lineage: its members and its mass deletions. */

@@ -57,7 +57,8 @@ import picocli.CommandLine.Spec;
       "  lodestone restore keys --repository file:/backups/prod --at 12345 --prefix /app/ \\",
       "      --rename /app/=/app-of-noon/ --endpoints 10.0.0.1:2379",
       "  # exactly as it was, from a snapshot file",
-      "  lodestone restore keys --from-snapshot-file snapshot.db --prefix /app/ --overwrite --delete-extra"
+      "  lodestone restore keys --from-snapshot-file snapshot.db --prefix /app/ \\",
+      "      --overwrite --delete-extra --endpoints 10.0.0.1:2379"
     })
 public final class RestoreKeysCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
@@ -195,7 +196,8 @@ public final class RestoreKeysCommand implements Callable<Integer> {
             .keys(new KeySelection(keys, prefixes, renames))
             .into(cluster.toClientOptions())
             .withRules(rules());
-    return spoolDirectory.map(restore::spoolingTo).orElse(restore);
+    PartialRestore guarded = cluster.namesTarget() ? restore : restore.assumingOwnCluster();
+    return spoolDirectory.map(guarded::spoolingTo).orElse(guarded);
   }
 
   private KeyRestoreRules rules() {

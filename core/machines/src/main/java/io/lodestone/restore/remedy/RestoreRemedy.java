@@ -22,6 +22,9 @@ public enum RestoreRemedy implements Remedy {
   /** Import snapshots into a repository. */
   IMPORT_SNAPSHOTS,
 
+  /** Name the cluster that gets the keys. */
+  NAME_ENDPOINTS,
+
   /** Name the members of the new cluster. */
   NAME_MEMBERS,
 
