@@ -1,5 +1,7 @@
 package io.lodestone.restore;
 
+import com.google.common.io.Closer;
+import io.lodestone.api.FailureText;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.leases.LaterLog;
@@ -14,6 +16,7 @@ import io.lodestone.revisions.leases.LeaseRepairStream;
 import io.lodestone.revisions.leases.LeaseRules;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -149,17 +152,19 @@ final class OpenedSource implements RevisionStream {
     }
   }
 
+  /** A failure is only a warning, since the restore may be complete. */
   @Override
-  public void close() throws IOException {
+  public void close() {
     if (closed) {
       return;
     }
     closed = true;
-    try {
+    try (Closer all = Closer.create()) {
+      all.register(unpacked);
+      all.<Closeable>register(owner::close);
       stream.close();
-    } finally {
-      owner.close();
-      unpacked.close();
+    } catch (IOException | UncheckedIOException e) {
+      listener.warning("cannot close the source: " + FailureText.of(e));
     }
   }
 }

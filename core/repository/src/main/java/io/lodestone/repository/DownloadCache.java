@@ -1,5 +1,7 @@
 package io.lodestone.repository;
 
+import com.google.common.io.Closer;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.objects.BoundedStream;
@@ -7,16 +9,22 @@ import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.revisions.files.BulkFiles;
 import io.lodestone.revisions.files.PrivateFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,10 +32,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the objects that a restore reads in a local directory, so that an interrupted restore does
  * not fetch them again. Each file is checked against its hash before it is used. If the hash does
- * not match, the object is fetched again. If the directory is full, reads continue without it.
+ * not match, the object is fetched again. If the directory is full or fails, reads continue without
+ * it.
  *
- * <p>One process at a time uses a directory. Nothing is synced to disk, since the hash shows what a
- * power loss has damaged. Thread-safe; an object is read by one thread at a time.
+ * <p>One cache at a time uses a directory. Nothing is synced to disk, since the hash shows what a
+ * power loss has damaged. Thread-safe. Several threads may read one object: each writes a file of
+ * its own, and the last one to finish replaces the others.
  */
 public final class DownloadCache extends ForwardingStore {
   private static final Logger LOG = LoggerFactory.getLogger(DownloadCache.class);
@@ -37,43 +47,79 @@ public final class DownloadCache extends ForwardingStore {
   private static final String LOCK = "lock";
   private static final int PIECE_BYTES = 1 << 18;
 
-  private final Path directory;
-  private final FileChannel locked;
-  private volatile boolean full;
+  /** The directories that this process has locked. A second channel would release the lock. */
+  private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
-  private DownloadCache(ObjectStore store, Path directory, FileChannel locked) {
+  private final Path directory;
+  private final Closeable lock;
+
+  /** Files are created and renamed only while this is true, and under this object's monitor. */
+  private boolean keeping = true;
+
+  private boolean closed;
+  private long parts;
+
+  private DownloadCache(ObjectStore store, Path directory, Closeable lock) {
     super(store);
     this.directory = directory;
-    this.locked = locked;
+    this.lock = lock;
   }
 
   /**
    * Makes a cache for {@code store}, which is closed with the cache. Creates {@code directory} if
-   * it is missing, but its parent must exist. Fails with a LodestoneException if another process
-   * uses the directory.
+   * it is missing, but its parent must exist. Fails with a LodestoneException if another cache uses
+   * the directory.
    */
   public static DownloadCache in(Path directory, ObjectStore store) throws IOException {
     if (Files.notExists(directory)) {
       PrivateFiles.createDirectory(directory);
     }
-    FileChannel channel =
-        PrivateFiles.open(
-            directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    boolean opened = false;
+    Closeable lock =
+        tryLock(directory)
+            .orElseThrow(
+                () ->
+                    new LodestoneException(
+                        "another restore is running in " + directory,
+                        "wait for it to finish, or choose another target"));
     try {
-      FileLock lock = channel.tryLock();
-      if (lock == null) {
-        throw new LodestoneException(
-            "another restore is running in " + directory,
-            "wait for it to finish, or choose another target");
-      }
-      DownloadCache kept = new DownloadCache(store, directory, channel);
+      DownloadCache kept = new DownloadCache(store, directory, lock);
       kept.dropWhatIsNotOurs();
-      opened = true;
       return kept;
+    } catch (IOException | RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  /** Deletes the directory of a cache, unless it is missing or in use. */
+  public static void deleteIfUnused(Path directory) throws IOException {
+    Optional<Closeable> lock = Files.isDirectory(directory) ? tryLock(directory) : Optional.empty();
+    if (lock.isPresent()) {
+      Closeable held = lock.get();
+      try (held) {
+        delete(directory);
+      }
+    }
+  }
+
+  private static Optional<Closeable> tryLock(Path directory) throws IOException {
+    Path real = directory.toRealPath();
+    if (!IN_USE.add(real)) {
+      return Optional.empty();
+    }
+    Closer held = Closer.create();
+    held.<Closeable>register(() -> IN_USE.remove(real));
+    boolean locked = false;
+    try {
+      FileChannel channel =
+          held.register(
+              PrivateFiles.open(
+                  directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+      locked = channel.tryLock() != null;
+      return locked ? Optional.of(held) : Optional.empty();
     } finally {
-      if (!opened) {
-        channel.close();
+      if (!locked) {
+        held.close();
       }
     }
   }
@@ -82,7 +128,7 @@ public final class DownloadCache extends ForwardingStore {
   private void dropWhatIsNotOurs() throws IOException {
     Path named = directory.resolve(STORE);
     boolean same = Files.exists(named) && Files.readString(named).equals(location());
-    for (Path file : files()) {
+    for (Path file : files(directory)) {
       String name = file.getFileName().toString();
       boolean complete = name.endsWith(SUFFIX);
       if (!name.equals(LOCK) && !(same && (complete || name.equals(STORE)))) {
@@ -92,7 +138,7 @@ public final class DownloadCache extends ForwardingStore {
     Files.writeString(named, location());
   }
 
-  private List<Path> files() throws IOException {
+  private static List<Path> files(Path directory) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.toList();
     }
@@ -101,31 +147,50 @@ public final class DownloadCache extends ForwardingStore {
   @Override
   public InputStream read(String name, long offset, long length) throws IOException {
     boolean complete = offset == 0 && length > SealedObject.MAX_BYTES;
-    return complete && !full ? kept(name, length) : super.read(name, offset, length);
+    return complete ? kept(name, length) : super.read(name, offset, length);
   }
 
   private InputStream kept(String name, long length) throws IOException {
     Path file = directory.resolve(name.replace('/', '+') + SUFFIX);
-    if (Files.exists(file)) {
-      if (endsWithItsHash(file)) {
-        return opened(file, length);
-      }
-      LOG.atWarn()
-          .addKeyValue("object", name)
-          .log("the part in the cache is damaged; fetching it again");
-      Files.delete(file);
-    }
-    InputStream in = super.read(name, 0, length);
     try {
-      return new CachingStream(in, file);
-    } catch (IOException | RuntimeException e) {
-      in.close();
-      throw e;
+      if (Files.exists(file)) {
+        if (endsWithItsHash(file)) {
+          return new BoundedStream(Files.newInputStream(file), length);
+        }
+        LOG.atWarn()
+            .addKeyValue("object", name)
+            .log("the part in the cache is damaged; fetching it again");
+        Files.delete(file);
+      }
+    } catch (NoSuchFileException e) {
+      // Another thread has just deleted it, so it is fetched.
+    }
+    return caching(super.read(name, 0, length), file);
+  }
+
+  private synchronized InputStream caching(InputStream in, Path file) {
+    try {
+      return keeping ? new CachingStream(in, file) : in;
+    } catch (IOException e) {
+      stopKeeping(e);
+      return in;
     }
   }
 
-  private static InputStream opened(Path file, long length) throws IOException {
-    return new BoundedStream(Files.newInputStream(file), length);
+  private synchronized void keep(Path part, Path file) throws IOException {
+    if (keeping) {
+      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  private synchronized void stopKeeping(IOException failure) {
+    if (keeping) {
+      keeping = false;
+      LOG.atWarn()
+          .setCause(failure)
+          .addKeyValue("directory", directory)
+          .log("cannot cache downloads; continuing without the cache");
+    }
   }
 
   /**
@@ -141,13 +206,8 @@ public final class DownloadCache extends ForwardingStore {
     CachingStream(InputStream in, Path file) throws IOException {
       this.in = in;
       this.file = file;
-      this.part = directory.resolve(file.getFileName() + PART_SUFFIX);
-      this.out =
-          BulkFiles.open(
-              part,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE);
+      this.part = directory.resolve(++parts + PART_SUFFIX);
+      this.out = BulkFiles.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     }
 
     @Override
@@ -167,8 +227,12 @@ public final class DownloadCache extends ForwardingStore {
         return count;
       }
       if (out.isOpen()) {
-        out.close();
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        try {
+          out.close();
+          keep(part, file);
+        } catch (IOException e) {
+          stopKeeping(e);
+        }
       }
       return -1;
     }
@@ -178,22 +242,23 @@ public final class DownloadCache extends ForwardingStore {
         while (out.isOpen() && piece.hasRemaining()) {
           int unused = out.write(piece);
         }
+      } catch (ClosedByInterruptException e) {
+        throw e; // This reader was stopped, and the directory is fine.
       } catch (IOException e) {
-        full = true;
+        stopKeeping(e);
         out.close();
-        LOG.atWarn()
-            .setCause(e)
-            .addKeyValue("directory", directory)
-            .log("cannot cache downloads; continuing without the cache");
       }
     }
 
     @Override
     public void close() throws IOException {
-      try (in) {
+      try {
         out.close();
         Files.deleteIfExists(part);
+      } catch (IOException e) {
+        stopKeeping(e);
       }
+      in.close();
     }
   }
 
@@ -204,15 +269,37 @@ public final class DownloadCache extends ForwardingStore {
   }
 
   /**
-   * Deletes all files, which are not needed any more once the restore is complete. Only closing may
-   * follow.
+   * Deletes all objects, which are not needed any more once the restore is complete. Later reads
+   * are not kept. A failure is only logged.
    */
-  public void drop() throws IOException {
-    for (Path file : files()) {
+  public synchronized void drop() {
+    keeping = false;
+    try {
+      deleteContent(directory);
+    } catch (IOException | UncheckedIOException e) {
+      warnOfLeftovers(e);
+    }
+  }
+
+  private static void deleteContent(Path directory) throws IOException {
+    for (Path file : files(directory)) {
       if (!file.getFileName().toString().equals(LOCK)) {
-        Files.delete(file);
+        Files.deleteIfExists(file);
       }
     }
+  }
+
+  private static void delete(Path directory) throws IOException {
+    deleteContent(directory);
+    Files.delete(directory.resolve(LOCK));
+    Files.delete(directory);
+  }
+
+  private void warnOfLeftovers(Exception failure) {
+    LOG.atWarn()
+        .addKeyValue("directory", directory)
+        .addKeyValue("reason", FailureText.of(failure))
+        .log("cannot delete the downloads");
   }
 
   /**
@@ -221,17 +308,22 @@ public final class DownloadCache extends ForwardingStore {
    */
   @Override
   public void close() {
+    release();
     super.close();
-    try (locked) {
-      boolean empty =
-          files().stream().noneMatch(file -> file.getFileName().toString().endsWith(SUFFIX));
-      if (empty) {
-        drop();
-        Files.delete(directory.resolve(LOCK));
-        Files.delete(directory);
+  }
+
+  private synchronized void release() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    keeping = false;
+    try (lock) {
+      if (files(directory).stream().noneMatch(file -> file.toString().endsWith(SUFFIX))) {
+        delete(directory);
       }
-    } catch (IOException e) {
-      LOG.atWarn().setCause(e).addKeyValue("directory", directory).log("cannot be cleared");
+    } catch (IOException | UncheckedIOException e) {
+      warnOfLeftovers(e);
     }
   }
 }

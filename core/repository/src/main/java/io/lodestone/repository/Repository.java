@@ -17,6 +17,7 @@ import io.lodestone.repository.notes.SecondRepositories;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.BucketReport;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ReadAheadStore;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.objects.ballot.BallotStore;
 import io.lodestone.repository.recovery.RecoveryRecords;
@@ -105,7 +106,7 @@ public final class Repository implements AutoCloseable {
 
   /** Opens a repository. Fails with a LodestoneException and a hint if there is none. */
   public static Repository open(ObjectStore store, ContentCipher cipher) throws IOException {
-    Repository repository = new Repository(store, cipher);
+    Repository repository = new Repository(new ReadAheadStore(store), cipher);
     repository
         .root
         .check()
@@ -125,7 +126,7 @@ public final class Repository implements AutoCloseable {
   /** Opens a repository, or creates an empty one, which is durable when this returns. */
   public static Repository openOrCreate(ObjectStore store, ContentCipher cipher)
       throws IOException {
-    Repository repository = new Repository(store, cipher);
+    Repository repository = new Repository(new ReadAheadStore(store), cipher);
     repository.repairRoot();
     return repository.inRecordedMode();
   }
@@ -765,7 +766,7 @@ public final class Repository implements AutoCloseable {
 
   @Override
   public void close() {
+    store.close(); // first, since it ends the read-ahead, which may also read the copies
     copies.close();
-    store.close();
   }
 }

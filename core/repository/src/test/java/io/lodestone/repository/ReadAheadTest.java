@@ -1,10 +1,13 @@
 package io.lodestone.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
@@ -27,9 +30,11 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.Logger;
@@ -81,6 +86,46 @@ final class ReadAheadTest {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("stopped");
+    }
+  }
+
+  @Test
+  void endsReadAheadWhenRepositoryCloses(Running running) throws Exception {
+    String place = running.server().bucket() + "/closed-" + System.nanoTime();
+    ObjectStore bucket =
+        ObjectStores.open(
+            "s3://" + place + "?endpoint=" + running.server().endpoint(),
+            new ObjectStoreCredentials(running.server().accessKey(), running.server().secretKey()));
+    Histories.write(bucket, Histories.some(31), 100);
+    Thread reader = Thread.currentThread();
+    AtomicInteger stalled = new AtomicInteger();
+    CountDownLatch begun = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    Repository repository = Repository.open(bucket);
+    EntryLog log = repository.log(Histories.LINEAGE);
+    ReadAhead.Request<Integer, Integer> request =
+        number -> {
+          try {
+            if (number == 0 || Thread.currentThread().equals(reader)) {
+              begun.await();
+              throw new IOException("the reader gives up");
+            }
+            stalled.incrementAndGet();
+            begun.countDown();
+            released.await();
+            return number;
+          } catch (InterruptedException e) {
+            stalled.decrementAndGet();
+            throw new InterruptedIOException("stopped");
+          }
+        };
+    try {
+      assertThatThrownBy(() -> ReadAhead.all(log, List.of(0, 1), request))
+          .hasMessage("the reader gives up");
+      repository.close();
+      assertThat(stalled).hasValue(0);
+    } finally {
+      released.countDown();
     }
   }
 

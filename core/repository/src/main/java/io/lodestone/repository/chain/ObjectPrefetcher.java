@@ -6,6 +6,7 @@ import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartMemory;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.objects.ReadAheadStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
@@ -105,9 +106,9 @@ public final class ObjectPrefetcher implements AutoCloseable {
     }
   }
 
-  /** Ends all work in progress. */
+  /** Ends all work in progress, and waits for it. */
   @Override
   public void close() {
-    executor.shutdownNow();
+    ReadAheadStore.stopAndAwait(executor);
   }
 }

@@ -2,10 +2,10 @@ package io.lodestone.repository.chain;
 
 import com.google.common.primitives.Longs;
 import io.lodestone.concurrent.HeapShares;
-import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.objects.ReadAheadStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,11 +13,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,31 +23,15 @@ import org.jspecify.annotations.NullMarked;
  * wastes little. It shrinks for large entries. A folder is read directly.
  *
  * <p>A failure is thrown only when its entry is asked for. Asking for an entry again reads it
- * again. Confined to one reader; needs no closing.
+ * again. Confined to one reader. The threads belong to the repository's {@link ReadAheadStore},
+ * which ends them when it is closed.
  *
  * @param <T> an entry or its header
  */
 @NullMarked
 public final class ReadAhead<T> {
-  /**
-   * Below the 50 connections of the S3 client. Entries of the greatest usual size take a quarter of
-   * the heap.
-   */
-  private static final int WIDEST =
-      (int) Math.max(2, Math.min(40, Runtime.getRuntime().maxMemory() >> 22));
-
+  private static final int WIDEST = ReadAheadStore.WIDEST;
   private static final long WINDOW_BYTES = 8 << 20;
-
-  /** Shared, to bound the threads of a process. If all are busy, a reader sends its own request. */
-  private static final Executor THREADS =
-      new ThreadPoolExecutor(
-          0,
-          2 * WIDEST,
-          5,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          Threads.daemons("repository-read-ahead"),
-          new ThreadPoolExecutor.DiscardPolicy());
 
   /** A request to the store. */
   public interface Request<K, T> {
@@ -112,7 +92,7 @@ public final class ReadAhead<T> {
     for (long next = following(pending.getLast().seq(), direction);
         pending.size() < window && (end - next) * direction >= 0;
         next = following(next, direction)) {
-      pending.add(new Pending<>(next, start(request, next)));
+      pending.add(new Pending<>(next, start(log, request, next)));
     }
     T result = await(pending.remove().result());
     long windowBytes = Math.min(WINDOW_BYTES, HeapShares.PROCESS.bufferBytes());
@@ -144,7 +124,7 @@ public final class ReadAhead<T> {
     boolean parallel = keys.size() > 1 && isRemote(log);
     for (K key : keys) {
       if (parallel) {
-        running.add(start(request, key));
+        running.add(start(log, request, key));
       } else {
         results.add(request.send(key));
       }
@@ -158,9 +138,9 @@ public final class ReadAhead<T> {
     return results;
   }
 
-  private static <K, T> FutureTask<T> start(Request<K, T> request, K key) {
+  private static <K, T> FutureTask<T> start(EntryLog log, Request<K, T> request, K key) {
     FutureTask<T> task = new FutureTask<>(() -> request.send(key));
-    THREADS.execute(task);
+    ReadAheadStore.offer(log.store(), task);
     return task;
   }
 

@@ -21,6 +21,10 @@ public abstract class ForwardingStore implements ObjectStore {
     this.store = store;
   }
 
+  final ObjectStore delegate() {
+    return store;
+  }
+
   @Override
   public String location() {
     return store.location();

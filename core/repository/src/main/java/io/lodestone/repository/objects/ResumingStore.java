@@ -106,7 +106,7 @@ final class ResumingStore extends ForwardingStore {
     private void goOn(IOException broken) throws IOException {
       IOException last = broken;
       while (true) {
-        if (++failures >= ATTEMPTS) {
+        if (++failures >= ATTEMPTS || Thread.currentThread().isInterrupted()) {
           throw last;
         }
         LOG.atInfo()
