@@ -8,11 +8,12 @@ import io.lodestone.revisions.StreamItem.AlarmState;
 import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
+import io.lodestone.revisions.files.PartialTarget;
+import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Writes a revision stream as the data directory of a store. The store becomes the only member of a
@@ -26,7 +27,8 @@ import java.util.Optional;
  */
 public final class DataDirectorySink implements RevisionSink {
   private final Path target;
-  private final Optional<ScratchDirectory> inside;
+  private final boolean inPlace;
+  private final ScratchDirectory scratch;
   private final Path temporary;
   private final EngineSink engine;
 
@@ -34,17 +36,16 @@ public final class DataDirectorySink implements RevisionSink {
   public DataDirectorySink(Path target, StoreImportOptions rules) throws IOException {
     InPlaceDirectory.requireFree(target);
     this.target = target;
-    this.inside =
-        Files.isDirectory(target) ? Optional.of(InPlaceDirectory.begin(target)) : Optional.empty();
-    this.temporary =
-        inside.isPresent()
-            ? inside.get().path()
-            : Files.createTempDirectory(
-                DurableFiles.parent(target), target.getFileName() + ".partial-");
+    this.inPlace = Files.isDirectory(target);
+    this.scratch =
+        inPlace
+            ? InPlaceDirectory.begin(target)
+            : ScratchDirectory.create(DurableFiles.parent(target), PartialTarget.purpose(target));
     try {
+      this.temporary = PrivateFiles.createDirectory(scratch.path().resolve("new"));
       this.engine = new EngineSink(new DataDirectory(temporary).engine(), rules);
     } catch (IOException | RuntimeException e) {
-      discard();
+      scratch.close();
       throw e;
     }
   }
@@ -59,7 +60,7 @@ public final class DataDirectorySink implements RevisionSink {
   @Override
   public long commit() throws IOException {
     long complete = engine.commit();
-    if (inside.isPresent()) {
+    if (inPlace) {
       Path built = new DataDirectory(temporary).engine();
       InPlaceDirectory.giveToOwner(target, built);
       InPlaceDirectory.publish(built, new DataDirectory(target).engine());
@@ -71,15 +72,8 @@ public final class DataDirectorySink implements RevisionSink {
 
   @Override
   public void close() throws IOException {
-    engine.close();
-    discard();
-  }
-
-  private void discard() throws IOException {
-    if (inside.isPresent()) {
-      inside.get().close();
-    } else {
-      DurableFiles.deleteTree(temporary);
+    try (scratch) {
+      engine.close();
     }
   }
 }

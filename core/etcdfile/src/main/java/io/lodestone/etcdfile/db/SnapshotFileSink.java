@@ -4,30 +4,32 @@ import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PartialTarget;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
  * Writes a stream as a snapshot file of etcd, which {@code etcdctl} and {@code etcdutl snapshot
- * restore} accept, with its SHA-256 trailer. One-shot: the file is written under a temporary name
- * in the same directory and appears at {@link #commit}, which can be called once. Confined to one
+ * restore} accept, with its SHA-256 trailer. One-shot: the file is written in a temporary directory
+ * next to its place, and appears at {@link #commit}, which can be called once. Confined to one
  * thread.
  *
  * <p><b>Supported API.</b>
  */
 public final class SnapshotFileSink implements RevisionSink {
-  private final Path target;
-  private final Path temporary;
+  private final PartialTarget partial;
   private final DatabaseBuilder database;
 
   /** Fails with a hint if {@code target} exists; its directory must exist. */
   public SnapshotFileSink(Path target, StoreImportOptions rules) throws IOException {
     DurableFiles.requireAbsent(target);
-    this.target = target;
-    this.temporary =
-        Files.createTempFile(DurableFiles.parent(target), target.getFileName() + ".partial-", "");
-    this.database = new DatabaseBuilder(temporary, rules);
+    this.partial = PartialTarget.of(target);
+    try {
+      this.database = new DatabaseBuilder(partial.path(), rules);
+    } catch (IOException | RuntimeException e) {
+      partial.close();
+      throw e;
+    }
   }
 
   @Override
@@ -39,13 +41,14 @@ public final class SnapshotFileSink implements RevisionSink {
   public long commit() throws IOException {
     long complete = database.finishSnapshot();
     database.close();
-    DurableFiles.publish(temporary, target);
+    partial.publish();
     return complete;
   }
 
   @Override
   public void close() throws IOException {
-    database.close();
-    Files.deleteIfExists(temporary);
+    try (partial) {
+      database.close();
+    }
   }
 }

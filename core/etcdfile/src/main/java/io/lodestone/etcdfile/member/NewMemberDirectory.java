@@ -1,10 +1,9 @@
 package io.lodestone.etcdfile.member;
 
 import io.lodestone.etcdfile.wal.NewClusterLog;
-import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PartialTarget;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -13,27 +12,30 @@ import java.nio.file.Path;
  */
 final class NewMemberDirectory implements MemberDirectory {
   private final long memberId;
-  private final Path target;
-  private final Path partial;
+  private final PartialTarget partial;
   private final Path snap;
   private final Path wal;
 
-  private NewMemberDirectory(long memberId, Path target, Path partial) throws IOException {
+  private NewMemberDirectory(long memberId, PartialTarget partial) throws IOException {
     this.memberId = memberId;
-    this.target = target;
     this.partial = partial;
+    PrivateFiles.createDirectory(partial.path());
     this.snap = MemberDirectory.createIn(member());
     this.wal = PrivateFiles.createDirectory(member().resolve("wal"));
   }
 
   static NewMemberDirectory prepare(long memberId, Path target) throws IOException {
-    Path partial =
-        Files.createTempDirectory(DurableFiles.parent(target), target.getFileName() + ".partial-");
-    return new NewMemberDirectory(memberId, target, partial);
+    PartialTarget partial = PartialTarget.of(target);
+    try {
+      return new NewMemberDirectory(memberId, partial);
+    } catch (IOException | RuntimeException e) {
+      partial.close();
+      throw e;
+    }
   }
 
   private Path member() {
-    return partial.resolve("member");
+    return partial.path().resolve("member");
   }
 
   @Override
@@ -45,16 +47,16 @@ final class NewMemberDirectory implements MemberDirectory {
   public void writeLog(NewClusterLog log) throws IOException {
     MemberDirectory.write(snap.resolve(log.snapshotFile()), log.snapshot());
     MemberDirectory.write(wal.resolve(NewClusterLog.WAL_FILE), log.wal(memberId));
-    MemberDirectory.sync(snap, wal, member(), partial);
+    MemberDirectory.sync(snap, wal, member(), partial.path());
   }
 
   @Override
   public void publish() throws IOException {
-    DurableFiles.publish(partial, target);
+    partial.publish();
   }
 
   @Override
   public void discard() throws IOException {
-    DurableFiles.deleteTree(partial);
+    partial.close();
   }
 }

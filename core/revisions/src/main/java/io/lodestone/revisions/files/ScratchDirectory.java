@@ -1,6 +1,7 @@
 package io.lodestone.revisions.files;
 
 import com.google.common.io.Closer;
+import io.lodestone.api.FailureText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -237,12 +238,17 @@ public final class ScratchDirectory implements AutoCloseable {
     return path();
   }
 
-  /** Deletes the directory with its content. */
+  /** Deletes the directory with its content. A failure is only logged: the work is done. */
   @Override
   public synchronized void close() throws IOException {
     closed = true;
     try (Closer all = Closer.create()) {
       made.forEach(all::register);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.atWarn()
+          .addKeyValue("directory", path())
+          .addKeyValue("reason", FailureText.of(e))
+          .log("cannot delete temporary files");
     }
   }
 }
