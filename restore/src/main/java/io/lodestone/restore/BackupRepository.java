@@ -21,6 +21,7 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.Successions;
+import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
@@ -260,6 +261,24 @@ public final class BackupRepository extends RestoreSource {
                   .contains(point.lineage()));
     } catch (ForeignBackupException e) {
       return false; // Another cluster has the same id.
+    }
+  }
+
+  /** Finds the round of a member that is restored alone; empty if the address names a snapshot. */
+  Optional<MemberRound> roundOf(
+      DataDirectories member, RevisionBump bump, RecoveryTarget point, Consumer<String> warnings)
+      throws IOException {
+    if (!recording && bump.isExact()) {
+      return Optional.empty(); // The caller has planned for all members.
+    }
+    try (Repository repository = open(openStore(), warnings)) {
+      BackupPoint found = locate(repository.forReport(), point);
+      UsedRevisions used = repository.source(found.lineage()).usedRevisions();
+      return Optional.of(
+          new MemberRound.Choice(member, bump, point, found, used, Instant.now(), warnings)
+              .choose());
+    } catch (NotARepositoryException e) {
+      return Optional.empty();
     }
   }
 

@@ -30,7 +30,12 @@ record StartRevision(BackupPoint point, UsedRevisions used, Consumer<String> war
             ? forWholeCluster(bump).startRevision()
             : forMember(bump, cluster, written.get(0), size);
     return new ClusterStart(
-        point.lineage().toString(), point.revision(), start, Optional.of(cluster), written);
+        point.lineage().toString(),
+        point.revision(),
+        start,
+        Optional.of(cluster),
+        written,
+        Optional.empty());
   }
 
   ClusterStart forWholeCluster(RevisionBump bump) {
@@ -40,6 +45,11 @@ record StartRevision(BackupPoint point, UsedRevisions used, Consumer<String> war
       warnings.accept(seenByClients() + ", so the cluster starts at " + start);
     }
     return new ClusterStart(point.lineage(), point.revision(), start);
+  }
+
+  /** Returns the start of the first of the members that are restored one by one. */
+  long forMember(RevisionBump bump) {
+    return requested(bump);
   }
 
   private long requested(RevisionBump bump) {

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  * one thread.
  */
 final class ExistingMemberDirectory implements MemberDirectory {
-  private final long memberId;
   private final Path dataDir;
   private final Path member;
   private final Path walDir;
@@ -37,9 +36,7 @@ final class ExistingMemberDirectory implements MemberDirectory {
   private final ScratchDirectory scratch;
   private boolean published;
 
-  private ExistingMemberDirectory(long memberId, Path dataDir, Optional<Path> walDir)
-      throws IOException {
-    this.memberId = memberId;
+  private ExistingMemberDirectory(Path dataDir, Optional<Path> walDir) throws IOException {
     this.dataDir = dataDir;
     this.member = dataDir.resolve("member");
     this.walDir = walDir.orElse(walIn(dataDir));
@@ -52,10 +49,9 @@ final class ExistingMemberDirectory implements MemberDirectory {
     this.scratch = InPlaceDirectory.begin(dataDir);
   }
 
-  static ExistingMemberDirectory prepare(long memberId, Path dataDir, Optional<Path> walDir)
-      throws IOException {
+  static ExistingMemberDirectory prepare(Path dataDir, Optional<Path> walDir) throws IOException {
     requireFree(dataDir, walDir);
-    ExistingMemberDirectory directory = new ExistingMemberDirectory(memberId, dataDir, walDir);
+    ExistingMemberDirectory directory = new ExistingMemberDirectory(dataDir, walDir);
     try {
       directory.begin();
       return directory;
@@ -130,7 +126,7 @@ final class ExistingMemberDirectory implements MemberDirectory {
   }
 
   @Override
-  public void writeLog(NewClusterLog log) throws IOException {
+  public void writeLog(NewClusterLog log, long memberId) throws IOException {
     MemberDirectory.write(builtSnap().resolve(log.snapshotFile()), log.snapshot());
     MemberDirectory.write(unnamedSegment(), log.wal(memberId));
     MemberDirectory.sync(builtSnap(), walDir);

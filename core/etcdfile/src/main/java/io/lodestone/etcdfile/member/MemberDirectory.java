@@ -26,18 +26,17 @@ import java.util.Optional;
 interface MemberDirectory {
 
   /** Prepares the directory. {@code walDir} is the value of etcd's flag {@code --wal-dir}. */
-  static MemberDirectory prepare(long memberId, Path dataDir, Optional<Path> walDir)
-      throws IOException {
+  static MemberDirectory prepare(Path dataDir, Optional<Path> walDir) throws IOException {
     return Files.isDirectory(dataDir) || walDir.isPresent()
-        ? ExistingMemberDirectory.prepare(memberId, dataDir, walDir)
-        : NewMemberDirectory.prepare(memberId, dataDir);
+        ? ExistingMemberDirectory.prepare(dataDir, walDir)
+        : NewMemberDirectory.prepare(dataDir);
   }
 
   /** The path to which the database has to be written. */
   Path database();
 
   /** Writes the raft snapshot and the log. When this returns, they are on disk. */
-  void writeLog(NewClusterLog log) throws IOException;
+  void writeLog(NewClusterLog log, long memberId) throws IOException;
 
   /** Completes the directory. etcd can start on it when this returns, but not before. */
   void publish() throws IOException;

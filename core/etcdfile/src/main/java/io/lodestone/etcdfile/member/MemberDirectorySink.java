@@ -1,5 +1,6 @@
 package io.lodestone.etcdfile.member;
 
+import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.etcdfile.bolt.BackgroundSync;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -45,10 +47,12 @@ public final class MemberDirectorySink implements RevisionSink {
   private final ClusterSpec cluster;
   private final long copyEveryBytes;
   private final List<MemberDirectory> directories = new ArrayList<>();
+  private final List<MemberSpec> owners = new ArrayList<>();
   private final DatabaseBuilder builder;
   private final List<DatabaseCopy> copies = new ArrayList<>();
   private final long bumpRevisions;
   private FirstRaftIndex firstIndex = FirstRaftIndex.LOWEST;
+  private Supplier<String> token;
   private boolean holdsLeases;
   private boolean authEnabled;
   private long revision;
@@ -88,6 +92,7 @@ public final class MemberDirectorySink implements RevisionSink {
       long copyEveryBytes)
       throws IOException {
     this.cluster = cluster;
+    this.token = cluster::token;
     this.copyEveryBytes = copyEveryBytes;
     this.bumpRevisions = rules.bumpRevisions();
     requireKnownNames(cluster, dataDirs);
@@ -95,11 +100,10 @@ public final class MemberDirectorySink implements RevisionSink {
     try {
       for (MemberSpec member : cluster.members()) {
         if (dataDirs.containsKey(member.name())) {
+          owners.add(member);
           directories.add(
               MemberDirectory.prepare(
-                  cluster.memberId(member),
-                  dataDirs.get(member.name()),
-                  Optional.ofNullable(walDirs.get(member.name()))));
+                  dataDirs.get(member.name()), Optional.ofNullable(walDirs.get(member.name()))));
         }
       }
       Path database = directories.get(0).database();
@@ -119,6 +123,13 @@ public final class MemberDirectorySink implements RevisionSink {
    */
   public MemberDirectorySink startingAt(FirstRaftIndex index) {
     firstIndex = index;
+    return this;
+  }
+
+  /** Replaces the cluster's token by one that is known only at the commit. Returns this sink. */
+  @Internal
+  public MemberDirectorySink withLateToken(Supplier<String> chosen) {
+    token = chosen;
     return this;
   }
 
@@ -193,11 +204,12 @@ public final class MemberDirectorySink implements RevisionSink {
 
   @Override
   public long commit() throws IOException {
-    List<Member> members = cluster.membersById();
+    ClusterSpec named = new ClusterSpec(token.get(), cluster.members());
+    List<Member> members = named.membersById();
     long index = authEnabled ? firstIndex.choose(Math.addExact(revision, bumpRevisions)) : 0;
     NewClusterLog log =
         new NewClusterLog(
-            cluster.clusterId(),
+            named.clusterId(),
             members,
             index,
             holdsLeases ? LeaseCheckpoints.holds(builder.leases()) : List.of());
@@ -208,8 +220,8 @@ public final class MemberDirectorySink implements RevisionSink {
     for (DatabaseCopy copy : copies) {
       copy.finish();
     }
-    for (MemberDirectory directory : directories) {
-      directory.writeLog(log);
+    for (int i = 0; i < directories.size(); i++) {
+      directories.get(i).writeLog(log, named.memberId(owners.get(i)));
     }
     for (MemberDirectory directory : directories) {
       directory.publish();

@@ -11,23 +11,21 @@ import java.nio.file.Path;
  * {@code <name>.partial-...}, and appears there in one step. Confined to one thread.
  */
 final class NewMemberDirectory implements MemberDirectory {
-  private final long memberId;
   private final PartialTarget partial;
   private final Path snap;
   private final Path wal;
 
-  private NewMemberDirectory(long memberId, PartialTarget partial) throws IOException {
-    this.memberId = memberId;
+  private NewMemberDirectory(PartialTarget partial) throws IOException {
     this.partial = partial;
     PrivateFiles.createDirectory(partial.path());
     this.snap = MemberDirectory.createIn(member());
     this.wal = PrivateFiles.createDirectory(member().resolve("wal"));
   }
 
-  static NewMemberDirectory prepare(long memberId, Path target) throws IOException {
+  static NewMemberDirectory prepare(Path target) throws IOException {
     PartialTarget partial = PartialTarget.of(target);
     try {
-      return new NewMemberDirectory(memberId, partial);
+      return new NewMemberDirectory(partial);
     } catch (IOException | RuntimeException e) {
       partial.close();
       throw e;
@@ -44,7 +42,7 @@ final class NewMemberDirectory implements MemberDirectory {
   }
 
   @Override
-  public void writeLog(NewClusterLog log) throws IOException {
+  public void writeLog(NewClusterLog log, long memberId) throws IOException {
     MemberDirectory.write(snap.resolve(log.snapshotFile()), log.snapshot());
     MemberDirectory.write(wal.resolve(NewClusterLog.WAL_FILE), log.wal(memberId));
     MemberDirectory.sync(snap, wal, member(), partial.path());
