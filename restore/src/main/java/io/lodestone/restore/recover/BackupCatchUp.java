@@ -5,70 +5,92 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Adds the outage journals of a recovery's machines to the backup, before a point is chosen. A
- * person confirms the plan, so what cannot be added is a warning. Acts once. Confined to one
- * thread.
+ * Finds the outage journals of a recovery's machines, and adds them to the backup. Only {@link
+ * #store} writes. Confined to one thread.
  */
 @NullMarked
 final class BackupCatchUp {
   private final Surveyor surveyor;
   private final RecoveryListener listener;
-  private boolean done;
+  private final List<OutageJournals.Found> pending = new ArrayList<>();
+  private final List<LeftOut> leftOut = new ArrayList<>();
+  private Optional<Lineage> lineage = Optional.empty();
+  private boolean hasLooked;
+
+  private record LeftOut(long revision, String description) {}
 
   BackupCatchUp(Surveyor surveyor) {
     this.surveyor = surveyor;
     this.listener = surveyor.listener();
   }
 
-  private interface Use {
-    void of(OutageJournals journals, OutageJournals.Found found)
-        throws IOException, InterruptedException;
-  }
-
-  /**
-   * @param guard runs before the repository is written to
-   */
-  void store(OldClusterCheck.Guard guard) throws IOException, InterruptedException {
-    forEachJournal(
-        (journals, found) -> {
-          guard.requireStillLost();
-          journals
-              .store(found)
-              .ifPresent(
-                  failure ->
-                      listener.warning(
-                          failure
-                              + ". To keep them, start the agent there first, or recover with permission to write to the repository"));
-        });
-  }
-
-  /** Names the journals that are ahead, followed by this advice. Writes nothing. */
-  void report(String advice) throws IOException, InterruptedException {
-    forEachJournal((journals, found) -> listener.warning(found.describe() + "; " + advice));
-  }
-
-  private void forEachJournal(Use use) throws IOException, InterruptedException {
-    if (done || !(surveyor.source() instanceof RepositoryRecoverySource source)) {
-      return;
-    }
-    Optional<Lineage> lineage = source.currentLineage();
-    if (lineage.isPresent()) {
-      RecoveryHosts hosts = surveyor.hosts();
-      try (OutageJournals journals =
-          new OutageJournals(source, lineage.get(), hosts.time(), hosts::createScratch, listener)) {
-        for (RecoveryHosts.Host host : hosts.all()) {
-          for (OutageJournals.Found found : find(journals, host)) {
-            use.of(journals, found);
+  /** Describes the journals that are ahead of the backup, and still to be stored. */
+  List<String> pending() throws IOException, InterruptedException {
+    if (!hasLooked && surveyor.source() instanceof RepositoryRecoverySource source) {
+      lineage = source.currentLineage();
+      if (lineage.isPresent()) {
+        try (OutageJournals journals = open()) {
+          for (RecoveryHosts.Host host : surveyor.hosts().all()) {
+            pending.addAll(find(journals, host));
           }
         }
       }
     }
-    done = true;
+    hasLooked = true;
+    return pending.stream().map(OutageJournals.Found::describe).toList();
+  }
+
+  /** Returns the revision that the backup will reach with those journals; 0 if there are none. */
+  long revisionToStore() {
+    return pending.stream().mapToLong(OutageJournals.Found::revision).max().orElse(0);
+  }
+
+  /** Stores the {@link #pending} journals. What the repository does not take is left out. */
+  void store() throws InterruptedException {
+    try (OutageJournals journals = open()) {
+      for (OutageJournals.Found found : pending) {
+        journals.store(found).ifPresent(failure -> leaveOut(found, failure));
+      }
+    }
+    pending.clear();
+  }
+
+  /** Leaves the journals out, since another machine has chosen the point without them. */
+  void skip() throws IOException, InterruptedException {
+    List<String> unused = pending();
+    pending.forEach(
+        found ->
+            leaveOut(found, found.describe() + ", and the plan that has begun leaves them out"));
+    pending.clear();
+  }
+
+  private void leaveOut(OutageJournals.Found found, String description) {
+    listener.warning(description);
+    leftOut.add(new LeftOut(found.revision(), description));
+  }
+
+  /** Describes the journals that will not be stored, and that go beyond this revision. */
+  List<String> leftOut(long revision) {
+    return leftOut.stream()
+        .filter(journal -> journal.revision() > revision)
+        .map(LeftOut::description)
+        .toList();
+  }
+
+  private OutageJournals open() {
+    RecoveryHosts hosts = surveyor.hosts();
+    return new OutageJournals(
+        (RepositoryRecoverySource) surveyor.source(),
+        lineage.orElseThrow(),
+        hosts.time(),
+        hosts::createScratch,
+        listener);
   }
 
   private List<OutageJournals.Found> find(OutageJournals journals, RecoveryHosts.Host host)

@@ -2,6 +2,8 @@ package io.lodestone.restore.recover;
 
 import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
@@ -29,7 +31,7 @@ import java.util.Optional;
  * <pre>{@code
  * RecoverySource backup = RecoverySource.repository("s3://backups/prod", keyset, Optional.empty());
  * try (Recovery recovery = Recovery.from(backup).at(RecoveryTarget.of(noon), "noon")) {
- *   RecoveryOverview overview = recovery.plan(); // stops and moves nothing
+ *   RecoveryOverview overview = recovery.plan(); // changes nothing
  *   recovery.run();
  *   List<Shortfall> undone = recovery.outcome().shortfalls();
  * }
@@ -196,13 +198,10 @@ public final class Recovery implements AutoCloseable {
     return this;
   }
 
-  /**
-   * Keeps {@link #plan} and {@link #moments} from adding the machines' outage journals to the
-   * backup. They warn of those journals instead.
-   */
+  /** Lets {@link #run} go on despite these kinds of {@link #harms}. The default is none. */
   @CanIgnoreReturnValue
-  public Recovery asDryRun() {
-    options.dryRun = true;
+  public Recovery accepting(Consent consent) {
+    options.consent = consent;
     return this;
   }
 
@@ -266,7 +265,28 @@ public final class Recovery implements AutoCloseable {
     return new Rejoin(context.openRejoin(clientUrls));
   }
 
-  /** Returns what {@link #run} will do. Fails if the cluster still has a quorum. */
+  /** Describes the outage journals on the machines that {@link #run} adds to the backup first. */
+  public List<String> outageJournals() throws IOException, InterruptedException {
+    return job.outageJournals();
+  }
+
+  /**
+   * Does the first step of {@link #run} ahead of it, so that the {@link #moments} and the {@link
+   * #plan} include the changes in the {@link #outageJournals}. Fails if the cluster is healthy.
+   */
+  public void storeOutageJournals() throws IOException, InterruptedException {
+    job.storeOutageJournals();
+  }
+
+  /** Returns the harms of the {@link #plan}. {@link #run} refuses those that are not accepted. */
+  public List<Harm> harms() throws IOException, InterruptedException {
+    return job.harms();
+  }
+
+  /**
+   * Returns what {@link #run} will do, and changes nothing. Fails if the cluster still has a
+   * quorum. Once {@link #outageJournals} are stored, the plan is made again, and may reach further.
+   */
   public RecoveryOverview plan() throws IOException, InterruptedException {
     return job.plan();
   }

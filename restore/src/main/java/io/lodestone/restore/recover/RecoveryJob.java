@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.Harm;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.IOException;
@@ -18,19 +19,30 @@ final class RecoveryJob {
   }
 
   List<RecoveryMoment> moments() throws IOException, InterruptedException {
-    if (isDecided()) {
-      return List.of();
-    }
-    useOutageJournals();
-    return options.source.moments();
+    return isDecided() ? List.of() : options.source.moments();
   }
 
-  private void useOutageJournals() throws IOException, InterruptedException {
-    if (options.dryRun) {
-      context.planner().reportOutageJournals();
-    } else {
-      context.planner().storeOutageJournals(options.replacesRunning);
+  List<String> outageJournals() throws IOException, InterruptedException {
+    return context.planner().earlier().find(options.askedAs).isPresent()
+        ? List.of()
+        : context.planner().outageJournals().pending();
+  }
+
+  void storeOutageJournals() throws IOException, InterruptedException {
+    if (outageJournals().isEmpty()) {
+      return;
     }
+    if (planned.isPresent()) {
+      planned.get().guard().requireStillLost();
+    } else {
+      requireNeeded();
+    }
+    context.planner().outageJournals().store();
+    planned = Optional.empty();
+  }
+
+  List<Harm> harms() throws IOException, InterruptedException {
+    return planned().lostWrites().harms();
   }
 
   private boolean isDecided() throws IOException, InterruptedException {
@@ -49,9 +61,6 @@ final class RecoveryJob {
 
   private RecoveryPlanner.Planned planned() throws IOException, InterruptedException {
     if (planned.isEmpty()) {
-      if (options.dryRun && !isDecided()) {
-        context.planner().reportOutageJournals();
-      }
       planned =
           Optional.of(
               context
@@ -91,6 +100,11 @@ final class RecoveryJob {
   }
 
   RecoveryRun.Result run() throws IOException, InterruptedException {
+    if (planned.isPresent()) {
+      options.consent.require(harms());
+    }
+    storeOutageJournals();
+    options.consent.require(harms());
     return new RecoveryRun(context.hosts(), options).recover(planned());
   }
 }

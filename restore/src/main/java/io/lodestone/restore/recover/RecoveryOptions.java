@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.Consent;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RestoreTarget;
@@ -28,7 +29,7 @@ final class RecoveryOptions {
   boolean replacesRunning;
   boolean dropsLeasedKeys;
   boolean replacesFiles;
-  boolean dryRun;
+  Consent consent = Consent.NONE;
   HostMap map = HostMap.NONE;
   boolean restoresAgent = true;
   Optional<Path> agentKeyset = Optional.empty();

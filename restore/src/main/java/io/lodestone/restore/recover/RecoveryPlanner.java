@@ -7,7 +7,6 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.V2Note;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.member.PointData;
-import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.recover.EarlierPlans.Chosen;
 import io.lodestone.restore.recover.OldClusterCheck.Guard;
 import io.lodestone.restore.recover.RecoveryHost.Survey;
@@ -21,15 +20,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Decides on the plan of a recovery: one of the {@link EarlierPlans}, or else a new one. Changes
- * nothing, except that it adds outage journals to the backup. Confined to one thread.
+ * nothing. Confined to one thread.
  */
 @Internal
 public final class RecoveryPlanner {
@@ -66,7 +63,8 @@ public final class RecoveryPlanner {
       RecoverySource source,
       EarlierPlans plans,
       boolean replacesRunning,
-      Guard guard) {
+      Guard guard,
+      LostWrites.Found lostWrites) {
     RecoveryPlan plan() {
       return overview.plan();
     }
@@ -85,13 +83,8 @@ public final class RecoveryPlanner {
     return earlier;
   }
 
-  /** Makes the plan name outage journals, instead of adding them to the backup. */
-  void reportOutageJournals() throws IOException, InterruptedException {
-    catchUp.report("this dry run leaves them out, and a new recovery stores them first");
-  }
-
-  void storeOutageJournals(boolean replacesRunning) throws IOException, InterruptedException {
-    catchUp.store(replacesRunning ? Guard.NONE : this::requireUnhealthy);
+  BackupCatchUp outageJournals() {
+    return catchUp;
   }
 
   /** Refuses a healthy cluster before the search for a point, which can take minutes. */
@@ -119,12 +112,16 @@ public final class RecoveryPlanner {
     Optional<Chosen> existing = earlier.find(request.askedAs());
     if (existing.isPresent()) {
       if (existing.get().origin() == Origin.JOINED) {
-        catchUp.report(
-            "the plan that has begun leaves them out. To keep them, undo it, and recover this machine first");
+        catchUp.skip();
       }
       return resume(request, existing.get());
     }
-    storeOutageJournals(request.replacesRunning());
+    catchUp
+        .pending()
+        .forEach(
+            journal ->
+                listener.warning(
+                    journal + "; this plan leaves them out, but a recovery stores them first"));
     if (!request.replacesRunning() && request.target().before().isPresent()) {
       requireUnhealthy();
     }
@@ -176,12 +173,18 @@ public final class RecoveryPlanner {
                     it -> it.hasReached(plan, Journal.Stage.STOPPING) && it.replacesRunning());
     if (agreed
         || hosts.all().stream().allMatch(host -> host.reached(plan, Journal.Stage.STARTING))) {
-      return new Planned(overview, source, earlier, agreed, Guard.NONE);
+      return new Planned(overview, source, earlier, agreed, Guard.NONE, LostWrites.Found.NONE);
     }
     OldClusterCheck check = check(surveys, plan.point(), plan.members());
     OldCluster old = probe(check);
     try {
-      return new Planned(overview, source, earlier, false, guard(check, old, overview));
+      return new Planned(
+          overview,
+          source,
+          earlier,
+          false,
+          guard(check, old, overview),
+          lostWrites(request, old, overview));
     } catch (OldCluster.AliveException e) {
       throw hosts.all().stream().anyMatch(host -> host.reached(plan, Journal.Stage.STOPPING))
           ? OldCluster.cameBack(e)
@@ -247,11 +250,7 @@ public final class RecoveryPlanner {
       ControlPlaneCheck.run(overview.plan(), surveys, listener);
     }
     Guard guard = request.replacesRunning() ? Guard.NONE : guard(check, old, overview);
-    if (point.lostRevisions() == 0
-        && surveyor.undoes().isEmpty()
-        && request.target().before().isEmpty()) {
-      reportNewerSurvivor(old.withoutRecovered(overview, false), point);
-    }
+    LostWrites.Found lostWrites = lostWrites(request, old, overview);
     if (surveyor.undoes().isEmpty()) {
       source.laterLineages(point).ifPresent(listener::lineageReplaced);
     }
@@ -261,7 +260,7 @@ public final class RecoveryPlanner {
     if (source.omitsV2Keys(point)) {
       listener.warning(V2Note.NOT_RESTORED);
     }
-    return new Planned(overview, source, earlier, request.replacesRunning(), guard);
+    return new Planned(overview, source, earlier, request.replacesRunning(), guard, lostWrites);
   }
 
   private static boolean canStandFor(RecoveryPlan earlier, RecoveryPlan fresh) {
@@ -288,27 +287,9 @@ public final class RecoveryPlanner {
     return check.probe();
   }
 
-  private void reportNewerSurvivor(OldCluster old, RecoveryPlan.Point point)
+  private LostWrites.Found lostWrites(Request request, OldCluster old, RecoveryOverview overview)
       throws IOException, InterruptedException {
-    if (old.running().stream().anyMatch(status -> status.state() == PeerStatus.State.HAS_LEADER)) {
-      return;
-    }
-    NavigableMap<Long, String> byRevision = new TreeMap<>();
-    old.running().forEach(status -> byRevision.put(status.revision(), status.endpoint()));
-    hosts.all().forEach(host -> byRevision.put(host.steps().storedRevision(), host.name()));
-    Map.Entry<Long, String> newest = byRevision.lastEntry();
-    if (newest.getKey() > point.revision()) {
-      listener.newerSurvivor(newest.getValue(), newest.getKey() - point.revision());
-    } else if (!(source instanceof SurvivorRecoverySource)) {
-      for (Host host : hosts.all()) {
-        if (host.steps().storedRevision() == point.revision()
-            && source.lacksUsersOf(
-                host.steps().storedAuth(Optional.empty()), point, hosts.environment())) {
-          listener.newerUsers(host.name());
-          return;
-        }
-      }
-    }
+    return new LostWrites(surveyor, catchUp, request, overview).find(old);
   }
 
   private RecoveryOverview overview(RecoveryPlan plan, Origin origin, Map<Host, Survey> surveys) {

@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.collect.Comparators;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.api.Shortfall;
@@ -72,6 +73,7 @@ final class RecoveryRun {
         stop(planned, controlPlanes);
       }
       stop(planned, stopping);
+      requireNoLostWrites(planned);
       boolean recorded = !fresh.isEmpty() && record(planned, isCopy);
       each(stopping, Step.REPLACE, RecoveryHost::replace);
       inParallel(controlPlanes, RecoveryHost::replace);
@@ -159,16 +161,35 @@ final class RecoveryRun {
       planned.guard().requireStillLost();
     } catch (OldCluster.AliveException e) {
       listener.warning("the cluster has come back since the plan was made, so it stays as it is");
-      List<RecoveryHosts.Host> untouched =
-          hosts.all().stream().filter(host -> !host.hasSwapped(planned.plan())).toList();
-      List<RecoveredMember> unused = moveBack(untouched);
-      if (untouched.size() < hosts.all().size()) {
-        throw OldCluster.cameBack(e);
-      }
-      OptionalWrites.tryWrite(
-          "the end of the plan", listener::warning, () -> planned.plans().leave(planned.plan()));
-      throw e;
+      throw startAgain(planned) ? e : OldCluster.cameBack(e);
     }
+  }
+
+  /** Only the database of a stopped member shows all that it has applied. */
+  private void requireNoLostWrites(RecoveryPlanner.Planned planned)
+      throws IOException, InterruptedException {
+    if (options.consent.covers(Harm.Kind.LOST_WRITES)) {
+      return;
+    }
+    List<Harm> harms = planned.lostWrites().findAgain();
+    if (!harms.isEmpty()) {
+      boolean unused = startAgain(planned);
+      options.consent.require(harms);
+    }
+  }
+
+  /** Gives the plan up on the machines that have their old data, and returns whether all have. */
+  private boolean startAgain(RecoveryPlanner.Planned planned)
+      throws IOException, InterruptedException {
+    List<RecoveryHosts.Host> untouched =
+        hosts.all().stream().filter(host -> !host.hasSwapped(planned.plan())).toList();
+    List<RecoveredMember> unused = moveBack(untouched);
+    if (untouched.size() < hosts.all().size()) {
+      return false;
+    }
+    OptionalWrites.tryWrite(
+        "the end of the plan", listener::warning, () -> planned.plans().leave(planned.plan()));
+    return true;
   }
 
   /**

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.reflect.Reflection;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.KeptFile;
@@ -328,6 +330,7 @@ final class ExternalEtcdTest {
     return Recovery.from(
             RecoverySource.repository(
                 folder.resolve("backup").toString(), KEYSET, Optional.empty()))
+        .accepting(Consent.to(Harm.Kind.LOST_WRITES))
         .within(direct)
         .awaitingQuorum(Duration.ofMinutes(1))
         .onHosts(commands);

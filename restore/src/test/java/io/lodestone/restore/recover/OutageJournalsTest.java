@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
@@ -36,14 +37,17 @@ import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -183,10 +187,7 @@ final class OutageJournalsTest implements RecoveryListener {
     assertThat(host.machine.list(DEFAULT)).contains("000000000.journal", "000000001.journal");
   }
 
-  @Test
-  void repairRefusesWhileRepositoryRejectsJournal() throws Exception {
-    journal(DEFAULT, logEnd(), 5, 10);
-    loseData();
+  private RecoverySource readOnlyBackup() {
     ObjectStore writable = store();
     ObjectStore readOnly =
         Reflection.newProxy(
@@ -204,13 +205,16 @@ final class OutageJournalsTest implements RecoveryListener {
     var location =
         new RepositoryRecoverySource.Location(
             folder.resolve("backup").toString(), Optional.empty(), KEYSET, Optional.empty());
+    return new RepositoryRecoverySource(
+        location, () -> readOnly, Optional.empty(), Clock.systemUTC());
+  }
 
-    assertThatThrownBy(
-            () ->
-                repair(
-                    () ->
-                        new RepositoryRecoverySource(
-                            location, () -> readOnly, Optional.empty(), Clock.systemUTC())))
+  @Test
+  void repairRefusesWhileRepositoryRejectsJournal() throws Exception {
+    journal(DEFAULT, logEnd(), 5, 10);
+    loseData();
+
+    assertThatThrownBy(() -> repair(this::readOnlyBackup))
         .hasMessageContainingAll("outage journal", "up to revision 7", "read-only");
     assertThat(host.machine.resolve("/var/lib/etcd/member")).doesNotExist();
   }
@@ -252,19 +256,61 @@ final class OutageJournalsTest implements RecoveryListener {
 
   private static long plannedRevision(Recovery recovery) throws Exception {
     try (recovery) {
+      recovery.storeOutageJournals();
       return recovery.plan().plan().point().revision();
     }
   }
 
   @Test
-  void storesNothingForHealthyClusterOrDryRun() throws Exception {
+  void storesNothingForHealthyCluster() throws Exception {
     journal(DEFAULT, logEnd(), 5, 10);
+
     assertThatThrownBy(() -> plannedRevision(recovery())).hasMessageContaining("quorum");
+    assertThat(logEnd().revision()).isEqualTo(2);
+  }
+
+  private Map<Path, FileTime> backupFiles() throws IOException {
+    Map<Path, FileTime> times = new HashMap<>();
+    try (Stream<Path> files = Files.walk(folder.resolve("backup"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        times.put(file, Files.getLastModifiedTime(file));
+      }
+    }
+    return times;
+  }
+
+  @Test
+  void storesJournalInRunAndNotInPlan() throws Exception {
+    journal(DEFAULT, logEnd(), 5, 10);
+    // The journal has all the writes of this survivor, so none are lost.
+    host.etcdctl("put", "late3", "1");
+    host.etcdctl("snapshot", "save", folder.resolve("committed.db").toString());
+    host.systemctl("stop");
+    Map<Path, FileTime> before = backupFiles();
+
+    try (Recovery recovery = recovery()) {
+      assertThat(recovery.moments()).isNotEmpty();
+      RecoveryOverview unused = recovery.plan();
+      assertThat(backupFiles()).isEqualTo(before);
+      assertThat(warnings).anyMatch(text -> text.contains("up to revision 7"));
+
+      recovery.run();
+      assertThat(recovery.plan().plan().point().revision()).isEqualTo(7);
+    }
+    assertThat(lateKeys()).isEqualTo(5);
+  }
+
+  @Test
+  void recoveryRefusesWhileRepositoryRejectsJournal() throws Exception {
+    journal(DEFAULT, logEnd(), 5, 10);
     loseData();
 
-    assertThat(plannedRevision(recovery().asDryRun())).isEqualTo(2);
-    assertThat(logEnd().revision()).isEqualTo(2);
-    assertThat(warnings).anyMatch(text -> text.contains("up to revision 7"));
+    try (Recovery recovery = Recovery.from(readOnlyBackup()).on(host.machine).spoolingIn(folder)) {
+      assertThatThrownBy(recovery::run)
+          .isInstanceOf(HarmNotAcceptedException.class)
+          .hasMessageContainingAll("outage journal", "up to revision 7", "read-only");
+    }
+    assertThat(host.machine.resolve("/var/lib/etcd/member")).doesNotExist();
   }
 
   @Test

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.Harm;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
@@ -124,7 +127,12 @@ final class RecoveryTest {
     return Repository.openOrCreate(ObjectStores.open(folder.resolve("backup").toString()), KEYSET);
   }
 
+  /** Gives up the key that was written after the backup. */
   private Recovery fromBackup() {
+    return withDefaults().accepting(Consent.to(Harm.Kind.LOST_WRITES));
+  }
+
+  private Recovery withDefaults() {
     return Recovery.from(
             RecoverySource.repository(
                 folder.resolve("backup").toString(), KEYSET, Optional.empty()))
@@ -856,6 +864,59 @@ final class RecoveryTest {
       assertThat(recovery.plan().plan().point().revision()).isEqualTo(2);
     }
     assertThat(warnings).contains("the member on host is 1 revision ahead of the backup");
+  }
+
+  private void assertRefusesToDrop(String writes, Recovery recovery) {
+    assertThatThrownBy(() -> run(recovery))
+        .isInstanceOf(HarmNotAcceptedException.class)
+        .hasMessageContaining("would drop " + writes);
+  }
+
+  @Test
+  @Tag("ci")
+  void dropsWritesOfSurvivorOnlyForChosenPoint() throws Exception {
+    stopWithDatabaseCommitted();
+
+    assertRefusesToDrop("1 revision", withDefaults());
+    assertRefusesToDrop("1 revision", withDefaults().replacingRunningCluster());
+    assertThat(machine.list("/var/lib/etcd")).containsExactly("member");
+
+    run(withDefaults().at(RecoveryTarget.of(2), "2"));
+    awaitKeys("early");
+  }
+
+  @Test
+  void refusesToJoinPlanThatDropsOwnWrites() throws Exception {
+    stopWithDatabaseCommitted();
+    try (Recovery other = withDefaults();
+        Repository repository = openBackup()) {
+      assertThat(repository.recoveries().propose(1, other.plan().plan())).isTrue();
+    }
+
+    try (Recovery joining = withDefaults()) {
+      assertThat(joining.plan().origin()).isEqualTo(RecoveryOverview.Origin.JOINED);
+      assertThatThrownBy(joining::run).isInstanceOf(HarmNotAcceptedException.class);
+    }
+  }
+
+  @Test
+  void keepsRoleThatIsAddedAfterThePlan() throws Exception {
+    appendBase();
+    systemctl("stop");
+    Event briefReturn =
+        () -> {
+          systemctl("start");
+          awaitKeys("early", "late");
+          etcdctl("role", "add", "added");
+          stopWithDatabaseCommitted();
+        };
+
+    assertRefusesToDrop(
+        "changes of users", withDefaults().reportingTo(before(Step.RESTORE, briefReturn)));
+
+    systemctl("start");
+    awaitKeys("early", "late");
+    assertThat(etcdctl("role", "list")).contains("added");
   }
 
   @Test

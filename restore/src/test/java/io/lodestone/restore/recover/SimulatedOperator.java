@@ -3,6 +3,8 @@ package io.lodestone.restore.recover;
 import com.google.common.base.Verify;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.repository.ConfiguredCluster;
@@ -92,7 +94,12 @@ public final class SimulatedOperator {
               .point()
               .ifPresent(point -> recovery.at(RecoveryTarget.of(point.revision()), "" + point));
           int disturbances = world.disturbances;
+          recovery.storeOutageJournals();
           RecoveryOverview overview = recovery.plan();
+          if (!recovery.harms().isEmpty()) {
+            world.simulation.trace("  accepting " + recovery.harms());
+            recovery.accepting(Consent.to(Harm.Kind.LOST_WRITES));
+          }
           if (overview.origin() == RecoveryOverview.Origin.NEW
               && choice.point().isEmpty()
               && !choice.fromSurvivor()) {

@@ -23,6 +23,7 @@ final class RecoveryRemedies {
           "delete this member's PersistentVolumeClaim and its pod, or move 'member' off its volume and run this again; if it was removed, first run 'etcdctl member add'";
       case INSTALL_AGENT ->
           "sudo lodestone init REPOSITORY --keyset FILE --service, with your earlier --keep";
+      case FROM_SURVIVOR -> "--from-survivor, on that machine or with --hosts";
       case CHECK_BACKUP -> "lodestone status";
       case COMPARE_MEMBERS -> "lodestone inspect";
       case INSTALL_REPAIR -> "sudo lodestone init --auto-repair";

@@ -1,5 +1,6 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Outcome;
 import io.lodestone.cli.restore.LeaseHolderReport;
@@ -15,15 +16,15 @@ import java.util.List;
 import java.util.Optional;
 
 /** Implements {@code recover} without a mode, which brings a whole cluster back. */
-record ClusterRecovery(PointOptions options, PrintWriter err) implements RecoverySession.Work {
+record ClusterRecovery(PointOptions options, AcceptOption accept, PrintWriter err)
+    implements RecoverySession.Work {
   @Override
   public Outcome run(RecoverySession session) throws IOException, InterruptedException {
     Recovery recovery = session.recovery();
     RecoveryDisplay display = session.display();
-    if (session.dryRun()) {
-      recovery.asDryRun();
-    }
-    options.applyTo(recovery, session.questions());
+    options.applyTo(recovery);
+    storeOutageJournals(session);
+    options.askForPoint(recovery, session.questions());
     RecoveryOverview overview = recovery.plan();
     RecoveryPlan.Point point = recovery.currentPoint();
     display.plan(overview, point);
@@ -33,9 +34,16 @@ record ClusterRecovery(PointOptions options, PrintWriter err) implements Recover
     if (session.dryRun()) {
       Report report = RecoveryReports.of(overview.plan(), point).omitFromText("restoredRevision");
       holders.ifPresent(changes -> LeaseHolderReport.addTo(report, changes));
-      session.output().print(report);
+      recovery
+          .harms()
+          .forEach(
+              harm ->
+                  report.row(
+                      "harms", "kind", harm.kind().label(), "description", harm.description()));
+      session.output().print(report.list("harms").omitFromText("harms"));
       return Outcome.COMPLETE;
     }
+    recovery.accepting(accept.consentTo(recovery.harms(), session.questions()));
     if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
       session.confirm();
     }
@@ -48,5 +56,22 @@ record ClusterRecovery(PointOptions options, PrintWriter err) implements Recover
     session.output().print(outcome.addTo(RecoveryReports.withMembers(report, members)));
     display.nextSteps(overview, result);
     return outcome;
+  }
+
+  /** The points to choose from, and so the plan, depend on this step. */
+  private static void storeOutageJournals(RecoverySession session)
+      throws IOException, InterruptedException {
+    Recovery recovery = session.recovery();
+    if (session.dryRun()
+        || !(session.confirmed() || session.questions().canAsk())
+        || recovery.outageJournals().isEmpty()) {
+      return;
+    }
+    if (!session.confirmed()) {
+      recovery.requireNeeded();
+      session.display().journalPlan(recovery.outageJournals());
+      session.confirm();
+    }
+    recovery.storeOutageJournals();
   }
 }

@@ -42,8 +42,7 @@ final class PointOptions {
     return new StatefulSetRestore.Volumes(replaceRunning, dropLeasedKeys, resetRootPassword);
   }
 
-  /** Sets the point, and asks for it if none was given. */
-  void applyTo(Recovery recovery, Questions questions) throws IOException, InterruptedException {
+  void applyTo(Recovery recovery) {
     if (replaceRunning) {
       recovery.replacingRunningCluster();
     }
@@ -54,7 +53,13 @@ final class PointOptions {
       recovery.at(
           at.get().target(),
           String.join(" ", command.findOption("--at").originalStringValues()).strip());
-    } else if (questions.canAsk()) {
+    }
+  }
+
+  /** Asks for the point if none was given. */
+  void askForPoint(Recovery recovery, Questions questions)
+      throws IOException, InterruptedException {
+    if (at.isEmpty() && questions.canAsk()) {
       recovery.requireNeeded();
       questions.choose(recovery.moments()).ifPresent(recovery::at);
     }

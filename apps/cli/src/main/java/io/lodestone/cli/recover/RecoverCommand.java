@@ -1,5 +1,6 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.StatefulSetOption;
@@ -132,6 +133,10 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
   @Option(names = "--serve", hidden = true, description = "run the steps sent by --hosts")
   private boolean serve;
 
+  @UsedBy({RecoverMode.RECOVER, RecoverMode.UNDO, RecoverMode.STATEFUL_SET})
+  @Mixin
+  private final AcceptOption accept = new AcceptOption();
+
   @Mixin private final RehearsalOptions rehearsal = new RehearsalOptions();
   @Mixin private final MachineOptions machines = new MachineOptions();
 
@@ -194,7 +199,8 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
       case REHEARSE -> rehearsal.run(source, command, output);
       case REJOIN -> onMachines(new MemberRejoin(via));
       case UNDO -> onMachines(new RecoveryUndo());
-      case RECOVER -> onMachines(new ClusterRecovery(point, command.commandLine().getErr()));
+      case RECOVER ->
+          onMachines(new ClusterRecovery(point, accept, command.commandLine().getErr()));
     };
   }
 
@@ -242,6 +248,7 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
           .applyTo(recovery, command, display::warning)
           .withStoreFormat(DataDirectorySink::new)
           .spoolingIn(source.scratch())
+          .accepting(accept.consent())
           .reportingTo(display);
       outcome = work.run(new RecoverySession(recovery, display, questions, output, yes, dryRun));
     }

@@ -272,6 +272,11 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     }
   }
 
+  void journalPlan(List<String> journals) {
+    err.println("Before the plan, these changes are added to the backup:");
+    journals.forEach(journal -> line("store", journal));
+  }
+
   void cancelPlan() {
     err.println("The plan:");
     line("undo", "the interrupted rejoin, and start the member again with its old data");

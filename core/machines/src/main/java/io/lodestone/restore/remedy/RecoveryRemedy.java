@@ -37,6 +37,8 @@ public enum RecoveryRemedy implements Remedy {
   RECOVER_BY_HAND,
   /** Rejoin a member in a pod, whose etcd Lodestone cannot stop or start. */
   REJOIN_POD,
+  /** Take the data from the newest member, instead of the backup. */
+  FROM_SURVIVOR,
   /** Install and start the backup agent. */
   INSTALL_AGENT,
   /** Ask for the verdict on the backup. */

@@ -65,7 +65,7 @@ final class RecoverExternalEtcdTest {
       etcd.run("systemctl stop etcd");
       plane.run("rm " + PKI + "api.key; sed -i 's/name: old/name: new/' " + ENCRYPTION);
 
-      assertThat(recover(HOSTS).err())
+      assertThat(recover(HOSTS, "--accept=lost-writes").err())
           .contains("On cp1, a control plane that uses etcd at " + endpoint, "the aesgcm key old")
           .containsSubsequence(
               "cp1: stopping", "etcd1: stopping", "etcd1: verifying", "cp1: finishing");

@@ -19,11 +19,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** A machine of the {@link KubeadmLab}. Its disk outlives a power cut. Confined to one thread. */
@@ -218,7 +216,7 @@ public final class LabMachine {
     announce(line);
     Process process = new ProcessBuilder(command(shell, line)).redirectErrorStream(true).start();
     StringBuilder output = new StringBuilder();
-    Set<String> answered = new HashSet<>();
+    int answeredUpTo = 0;
     try (Reader screen = process.inputReader(UTF_8);
         Writer keyboard = process.outputWriter(UTF_8)) {
       char[] buffer = new char[4096];
@@ -226,7 +224,9 @@ public final class LabMachine {
         output.append(buffer, 0, count);
         append(new String(buffer, 0, count));
         for (Map.Entry<String, String> answer : ANSWERS.entrySet()) {
-          if (output.indexOf(answer.getKey()) >= 0 && answered.add(answer.getKey())) {
+          int asked = output.indexOf(answer.getKey(), answeredUpTo);
+          if (asked >= 0) {
+            answeredUpTo = asked + answer.getKey().length();
             keyboard.append(answer.getValue()).append('\n').flush();
           }
         }

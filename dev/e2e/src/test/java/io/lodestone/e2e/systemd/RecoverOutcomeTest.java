@@ -68,4 +68,17 @@ final class RecoverOutcomeTest {
         .contains("\"backup\" : \"resumed\"", "\"shortfalls\" : [ ]");
     awaitBackupOf("last");
   }
+
+  @Test
+  void keepsWritesThatOnlyTheMemberHas() throws Exception {
+    machine.run(
+        "systemctl stop lodestone-agent && " + ETCDCTL + "put order paid && systemctl stop etcd");
+
+    assertThat(run(machine, "recover --yes", 1))
+        .contains("--from-survivor", "lodestone recover --yes --accept lost-writes");
+    assertThat(machine.run("ls /var/lib/etcd")).isEqualToIgnoringNewLines("member");
+
+    run(machine, "recover --yes --from-survivor", 0);
+    assertThat(machine.run(ETCDCTL + "get order")).contains("paid");
+  }
 }
