@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.etcdserverpb.AlarmRequest;
@@ -159,13 +160,13 @@ final class MemberStatusTest {
   }
 
   @Test
-  void warnsIfMembersCannotBeReadWithoutKeyset() throws Exception {
+  void failsWithoutKeysetOfEncryptedBackup() throws Exception {
     Files.writeString(
         folder.resolve("agent.yaml"),
         "clusters: {shop: {source: {endpoints: ['%s']}, repository: %s}}"
             .formatted(etcd.endpoints().get(0), folder.resolve("backup")));
 
-    assertThat(warnings()).singleElement().asString().contains("members cannot be read");
+    assertThatThrownBy(this::warnings).hasMessageContaining("is encrypted with key");
   }
 
   private void keep(String host, String settings) throws IOException {
