@@ -1,7 +1,9 @@
 package io.lodestone.replica;
 
+import io.lodestone.revisions.leases.LeaseEndings;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** A follower that can hand its engine over while it runs. Thread-safe. */
@@ -15,6 +17,14 @@ interface Promotable {
    * @param force whether to go on although the rest cannot be read
    */
   Handover handOver(boolean force) throws IOException, InterruptedException;
+
+  /**
+   * Returns the leases that must end because the copy stays behind its source; empty if it does
+   * not. Call it after {@link #handOver}. The caller closes the result.
+   */
+  default Optional<LeaseEndings> endLeases(boolean force) throws IOException, InterruptedException {
+    return Optional.empty();
+  }
 
   /**
    * Reports that the copy of {@code revision} now takes writes after {@code startRevision}, as a

@@ -45,11 +45,6 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
    */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
-  /** How long a promotion looks for leased keys that changed their holder. */
-  private static final Duration HOLDER_CHECK = Duration.ofSeconds(10);
-
-  private static final Duration FORCED_HOLDER_CHECK = Duration.ofSeconds(2);
-
   private static final long POLL_MILLIS = 20;
   private static final int THREADS = 2;
 
@@ -198,19 +193,15 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
     if (!request.getForce()) {
       awaitSilence();
     }
-    Optional<LeaseHolderChanges> changes =
-        request.getDropLeasedKeys()
-            ? Optional.of(LeaseHolderChanges.getDefaultInstance())
-            : holderChanges(request.getForce() ? FORCED_HOLDER_CHECK : HOLDER_CHECK);
-    long last = served.promote(follower, request);
+    ServedEngine.Promoted done = served.promote(follower, request);
     droppedLeasedKeys = request.getDropLeasedKeys();
     ReplicaResponse.Builder result = source.status().toBuilder();
-    changes.ifPresent(result::setHolderChanges);
+    done.holderChanges().map(StandbyHolders::encode).ifPresent(result::setHolderChanges);
     promoted =
         Optional.of(
             result
                 .setRole(ReplicaResponse.Role.PROMOTED)
-                .setPromotedAtRevision(last)
+                .setPromotedAtRevision(done.revision())
                 .clearFault()
                 .build());
   }

@@ -6,6 +6,8 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.replicapb.PromoteRequest;
 import io.lodestone.mvcc.Engine;
+import io.lodestone.revisions.leases.HolderChanges;
+import io.lodestone.revisions.leases.LeaseEndings;
 import io.lodestone.server.ReplicaServer;
 import io.lodestone.server.ReplicaServer.Identity;
 import io.lodestone.server.StartupPorts;
@@ -147,16 +149,31 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   }
 
   /**
-   * Takes the engine from its follower, and serves it as a store.
+   * The result of a promotion.
    *
-   * @return the last revision that the copy has of its source
+   * @param revision the last one that the copy has of its source
+   * @param holderChanges why leases have ended; empty if the later revisions could not be read
    */
-  long promote(Promotable follower, PromoteRequest request)
+  record Promoted(long revision, Optional<HolderChanges> holderChanges) {}
+
+  /** Takes the engine from its follower, and serves it as a store. */
+  Promoted promote(Promotable follower, PromoteRequest request)
       throws IOException, InterruptedException {
     requireWithinQuota(request.getForce());
     promoting.lockInterruptibly();
     try {
-      return becomeStore(follower, follower.handOver(request.getForce()), request);
+      Promotable.Handover handover = follower.handOver(request.getForce());
+      Optional<LeaseEndings> found =
+          request.getDropLeasedKeys() ? Optional.empty() : follower.endLeases(request.getForce());
+      if (found.isEmpty()) {
+        return new Promoted(
+            becomeStore(follower, handover, request, found), Optional.of(HolderChanges.NONE));
+      }
+      try (LeaseEndings endings = found.get()) {
+        return new Promoted(
+            becomeStore(follower, handover, request, found.filter(any -> !any.isEmpty())),
+            endings.changes());
+      }
     } finally {
       promoting.unlock();
     }
@@ -177,20 +194,27 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   }
 
   private synchronized long becomeStore(
-      Promotable follower, Promotable.Handover handover, PromoteRequest request)
+      Promotable follower,
+      Promotable.Handover handover,
+      PromoteRequest request,
+      Optional<LeaseEndings> endings)
       throws IOException {
     Served served = now.orElseThrow(() -> new StoreException(ErrorCode.STOPPED));
     long last = served.engine().revision();
     long bump = request.getBumpRevisions();
     boolean drops = request.getDropLeasedKeys();
-    // The deletion of the leased keys takes a revision.
-    long used = Math.max(drops ? last + 1 : last, handover.sourceRevision());
+    // A change of the leased keys takes a revision.
+    long used = Math.max(drops || endings.isPresent() ? last + 1 : last, handover.sourceRevision());
     long first = bump == 0 ? last : used + bump;
     try {
-      StoreServer store =
-          drops
-              ? served.server().promoteWithoutLeases(handover.engineDirectory(), first)
-              : served.server().promote(handover.engineDirectory(), first);
+      StoreServer store;
+      if (drops) {
+        store = served.server().promoteWithoutLeases(handover.engineDirectory(), first);
+      } else if (endings.isPresent()) {
+        store = served.server().promote(handover.engineDirectory(), first, endings.get());
+      } else {
+        store = served.server().promote(handover.engineDirectory(), first);
+      }
       storeEnded = Optional.of(store.ended());
     } catch (IOException | RuntimeException e) {
       storeEnded = Optional.of(CompletableFuture.failedFuture(e));

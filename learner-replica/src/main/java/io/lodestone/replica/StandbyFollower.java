@@ -27,6 +27,7 @@ import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.revisions.files.DiskReserveException;
+import io.lodestone.revisions.leases.LeaseEndings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -62,6 +63,9 @@ final class StandbyFollower implements SourceFollower, Promotable {
   /** A forced promotion gives the rest of the log up if nothing of it arrives for this long. */
   private static final Duration FORCED_PATIENCE = Duration.ofSeconds(2);
 
+  /** How long a forced promotion waits for each piece of the backup after its point. */
+  private static final Duration FORCED_READ_PATIENCE = Duration.ofSeconds(5);
+
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final StandbyOptions options;
@@ -72,6 +76,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   private final Clock clock;
   private final RevisionFloor floor;
   private final StandbyHolders holders;
+  private volatile boolean lacksRest;
   private final Backoff backoff = Backoff.doubling(POLL, LONGEST_RETRY);
   private final CatchUpRequests requests = new CatchUpRequests();
   private Optional<LineageReading> reading = Optional.empty();
@@ -511,6 +516,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
                 e)
             .remediedBy(ReplicaRemedy.FORCE_PROMOTION);
       }
+      lacksRest = true;
       LOG.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("promoting without the rest of the backup");
@@ -519,6 +525,17 @@ final class StandbyFollower implements SourceFollower, Promotable {
     Path directory = copy.handOver();
     requests.wake();
     return new Handover(directory, highest);
+  }
+
+  /** A standby that is not paused stays behind only if it was promoted without the rest. */
+  @Override
+  public Optional<LeaseEndings> endLeases(boolean force) throws IOException, InterruptedException {
+    if (copy.pace().limit().isPresent()) {
+      return Optional.of(holders.endChanged(force ? FORCED_READ_PATIENCE : PATIENCE));
+    }
+    return lacksRest && upstream.repositoryRevision() > copy.engine().revision()
+        ? Optional.of(holders.endAll())
+        : Optional.empty();
   }
 
   private void raiseFloor() throws IOException {

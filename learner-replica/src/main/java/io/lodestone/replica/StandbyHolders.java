@@ -4,31 +4,36 @@ import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.leasepb.Lease;
+import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.api.replicapb.LeaseHolderChanges;
-import io.lodestone.concurrent.Threads;
-import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.rocks.ColumnFamily;
 import io.lodestone.mvcc.rocks.Cursor;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.leases.HolderChanges;
+import io.lodestone.revisions.leases.LeaseEndings;
 import io.lodestone.revisions.leases.LeaseHolders;
+import io.lodestone.revisions.leases.LeaseRules;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the leased keys whose holder changed between a standby's revision and the end of its
- * backup. Remembers the last result, which a promotion usually asks for again. Thread-safe.
+ * Compares a standby's leased keys with those at the end of its backup, to tell which leases a
+ * promotion ends. Remembers the last report, since people ask for the status often. Thread-safe.
  */
 @NullMarked
 final class StandbyHolders {
@@ -55,67 +60,96 @@ final class StandbyHolders {
     this.newest = newest;
   }
 
-  /**
-   * Returns empty, and logs why, if the backup cannot be read within {@code budget}. The backup is
-   * read on another thread, since a bucket that is lost with the cluster may never answer.
-   */
+  /** Returns empty, and logs why, if the backup cannot be read within {@code budget}. */
   Optional<LeaseHolderChanges> compare(Duration budget) throws InterruptedException {
     Range now = new Range(copy.engine().revision(), copy.lineage(), upstream.repositoryRevision());
     Optional<Result> known = last.filter(result -> result.range().equals(now));
     if (known.isPresent()) {
       return Optional.of(encode(known.get().changes()));
     }
-    FutureTask<Optional<HolderChanges>> task = new FutureTask<>(() -> read(budget));
-    Threads.daemon("standby-lease-holders", task).start();
-    try {
-      return task.get(budget.toMillis(), TimeUnit.MILLISECONDS).map(StandbyHolders::encode);
-    } catch (TimeoutException e) {
-      return unknown("the later backup was not read within " + budget.toSeconds() + " s");
-    } catch (ExecutionException e) {
-      return unknown(FailureText.of(Throwables.getRootCause(e)));
+    long deadline = System.nanoTime() + budget.toNanos();
+    try (LeaseHolders point = collect();
+        RevisionStream later =
+            after(now.revision(), () -> Duration.ofNanos(deadline - System.nanoTime()));
+        LeaseEndings endings = point.endChanged(later)) {
+      last = endings.changes().map(found -> new Result(now, found));
+      return endings.changes().map(StandbyHolders::encode);
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      logUnknown(e);
+      return Optional.empty();
     }
   }
 
-  private static Optional<LeaseHolderChanges> unknown(String reason) {
+  /**
+   * Reads the later backup, however long that takes. Ends all leases if it cannot be read, or is
+   * silent for {@code patience}. The caller closes the result.
+   */
+  LeaseEndings endChanged(Duration patience) throws IOException, InterruptedException {
+    try (LeaseHolders point = collect()) {
+      try (RevisionStream later = after(copy.engine().revision(), () -> patience)) {
+        return point.endChanged(later);
+      } catch (IOException | UncheckedIOException | LodestoneException e) {
+        logUnknown(e);
+        return point.endAll();
+      }
+    }
+  }
+
+  /** Does not read the backup. The caller closes the result. */
+  LeaseEndings endAll() throws IOException {
+    try (LeaseHolders point = collect()) {
+      return point.endAll();
+    }
+  }
+
+  private static void logUnknown(Exception failure) {
     LOG.atWarn()
-        .addKeyValue("reason", reason)
+        .addKeyValue("reason", FailureText.of(Throwables.getRootCause(failure)))
         .log("cannot check which leased keys changed their holder");
-    return Optional.empty();
   }
 
-  private Optional<HolderChanges> read(Duration budget) throws IOException, InterruptedException {
-    try (LeaseHolders point = new LeaseHolders(copy.spool())) {
-      long revision = collect(copy.engine(), point);
-      if (point.isEmpty()) {
-        return Optional.of(HolderChanges.NONE);
+  private RevisionStream after(long revision, Supplier<Duration> patience) {
+    return AbandonableStream.start(
+        () -> {
+          RepositorySource lineage = newest.open().withoutDetours();
+          return lineage.revision() > revision
+              ? Optional.of(lineage.openFromStateAt(revision))
+              : Optional.empty();
+        },
+        patience);
+  }
+
+  private LeaseHolders collect() throws IOException {
+    LeaseHolders point = new LeaseHolders(copy.spool(), LeaseRules.DEFAULT, this::existingAmong);
+    try (EngineView view = copy.engine().view();
+        Cursor leases = view.stored().from(ColumnFamily.LEASE, ByteString.EMPTY);
+        Cursor keys = view.stored().from(ColumnFamily.LEASE_KEYS, ByteString.EMPTY)) {
+      while (leases.next()) {
+        Lease lease = Lease.parseFrom(leases.value());
+        point.addLease(new LeaseState(new LeaseId(lease.getID()), lease.getTTL(), 0));
       }
-      RepositorySource lineage = newest.open().withoutDetours();
-      Range range = new Range(revision, lineage.lineage(), lineage.revision());
-      if (range.endRevision() <= revision) {
-        return Optional.of(HolderChanges.NONE);
+      while (keys.next()) {
+        point.addKey(find(view, keys.key().substring(Long.BYTES)).orElseThrow());
       }
-      try (RevisionStream later = lineage.openFromStateAt(revision)) {
-        Optional<HolderChanges> changes = point.compareWith(later, budget);
-        changes.ifPresent(found -> last = Optional.of(new Result(range, found)));
-        return changes;
-      }
+      return point;
+    } catch (IOException | RuntimeException e) {
+      point.close();
+      throw e;
     }
   }
 
-  /** Returns the revision of what was collected. */
-  private static long collect(Engine engine, LeaseHolders point) throws IOException {
-    try (EngineView view = engine.view();
-        Cursor rows = view.stored().from(ColumnFamily.LEASE_KEYS, ByteString.EMPTY)) {
-      engine.leases().list().forEach(point::addLease);
-      while (rows.next()) {
-        ByteString row = rows.key();
-        point.addKey(row.substring(Long.BYTES), new LeaseId(row.asReadOnlyByteBuffer().getLong()));
-      }
-      return view.revision();
+  private Set<ByteString> existingAmong(Set<ByteString> keys) {
+    try (EngineView view = copy.engine().view()) {
+      return keys.stream().filter(key -> find(view, key).isPresent()).collect(Collectors.toSet());
     }
   }
 
-  private static LeaseHolderChanges encode(HolderChanges changes) {
+  private static Optional<KeyValue> find(EngineView view, ByteString key) {
+    return view.range(RangeRequest.newBuilder().setKey(key).build()).getKvsList().stream()
+        .findFirst();
+  }
+
+  static LeaseHolderChanges encode(HolderChanges changes) {
     LeaseHolderChanges.Builder encoded = LeaseHolderChanges.newBuilder().setCount(changes.count());
     for (HolderChanges.Change change : changes.listed()) {
       encoded

@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
+import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.auth.Bcrypt;
 import io.lodestone.etcdfile.wal.LeaseCheckpoints;
@@ -13,7 +14,6 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.V2Note;
-import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.Workspace;
 import io.lodestone.restore.users.RootPasswordSink;
@@ -26,13 +26,12 @@ import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.revisions.files.DiskReserve;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
-import io.lodestone.revisions.leases.LeaseRepairStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
@@ -40,16 +39,17 @@ import org.slf4j.LoggerFactory;
 /**
  * A {@link Restore} of everything: keys with their history, leases, users and roles. Immutable, and
  * may be run again after a failure.
+ *
+ * <p>At an earlier point, it ends the leases whose keys have changed their holder since, so that a
+ * lock keeps one holder. {@link Restore#holderChanges} lists them.
  */
 @NullMarked
 public final class FullRestore {
-  /** How long a finished restore may take to find the leased keys that changed their holder. */
-  private static final Duration HOLDER_CHECK = Duration.ofSeconds(10);
-
   private final Restore restore;
   private final RestoreTarget target;
   private LeasePolicy leases = LeasePolicy.FULL;
   private RevisionBump bump;
+  private OptionalLong bumpFrom = OptionalLong.empty();
   private boolean resumable;
   private boolean privateParents;
   private Optional<ByteString> rootPasswordHash = Optional.empty();
@@ -72,6 +72,16 @@ public final class FullRestore {
    */
   public FullRestore withBump(RevisionBump chosen) {
     return with(copy -> copy.bump = chosen);
+  }
+
+  /**
+   * Lets the new cluster start at exactly {@code start}, however many revisions the changes of
+   * leased keys add to {@code point}.
+   */
+  @Internal
+  public FullRestore withBumpFrom(long point, long start) {
+    return withBump(RevisionBump.of(start - point))
+        .with(copy -> copy.bumpFrom = OptionalLong.of(point));
   }
 
   /**
@@ -115,7 +125,7 @@ public final class FullRestore {
         TargetParentFolders folders = new TargetParentFolders(privateParents);
         Closer held = Closer.create();
         OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders, held)));
-        LeaseRepairStream state = source.withLeases(restore.leaseRules())) {
+        RevisionStream state = new NewClusterState(source, restore).open()) {
       source.laterLineages().ifPresent(restore.listener()::lineageReplaced);
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
@@ -124,7 +134,7 @@ public final class FullRestore {
           start
               .map(one -> one.startRevision() - one.revision())
               .orElseGet(() -> bump.revisions(leftOut));
-      StoreImportOptions rules = new StoreImportOptions(leases, skipped);
+      StoreImportOptions rules = new StoreImportOptions(leases, skipped, bumpFrom);
       TransferReport transfer;
       try {
         transfer = write(state, folders, rules, reportedMembers(source));
@@ -140,9 +150,9 @@ public final class FullRestore {
       if (target instanceof DataDirectories directories) {
         source.recordSuccession(directories.cluster().clusterId(), skipped);
       }
-      reportHolderChanges(source, state);
       source.dropDownloads();
-      return new RestoreResult(transfer, rules.bumpRevisions(), leftOut);
+      return new RestoreResult(
+          transfer, rules.startRevision(transfer.revision()) - transfer.revision(), leftOut);
     }
   }
 
@@ -154,16 +164,6 @@ public final class FullRestore {
     UsedRevisions used = source.history().orElseThrow().usedRevisions();
     return Optional.of(
         new StartRevision(point, used, restore.listener()::warning).choose(bump, target));
-  }
-
-  private void reportHolderChanges(OpenedSource source, LeaseRepairStream state)
-      throws InterruptedException {
-    Optional<LaterLog> later = source.laterLog();
-    if (later.isPresent()
-        && restore.listener().wantsHolderChanges()
-        && !restore.leaseRules().dropLeasedKeys()) {
-      later.get().holderChanges(state, HOLDER_CHECK).ifPresent(restore.listener()::holdersCompared);
-    }
   }
 
   private void check() throws IOException {
@@ -275,6 +275,7 @@ public final class FullRestore {
     FullRestore copy = new FullRestore(restore, target);
     copy.leases = leases;
     copy.bump = bump;
+    copy.bumpFrom = bumpFrom;
     copy.resumable = resumable;
     copy.privateParents = privateParents;
     copy.rootPasswordHash = rootPasswordHash;

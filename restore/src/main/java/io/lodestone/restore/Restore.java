@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.client.ClientOptions;
@@ -11,13 +12,10 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.restore.keys.KeyNotFoundException;
 import io.lodestone.restore.keys.KeySelection;
-import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.restore.users.RecordedUsers;
 import io.lodestone.restore.users.UserChanges;
 import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.leases.HolderChanges;
-import io.lodestone.revisions.leases.LeaseRepairStream;
 import io.lodestone.revisions.leases.LeaseRules;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -121,7 +119,11 @@ public final class Restore {
           "the TTL for missing leases must be from 1 to " + MAX_TTL_SECONDS + " seconds",
           "use the longest TTL that your applications give their locks");
     }
-    return new Restore(source, point, listener, new LeaseRules(ttl, leaseRules.dropLeasedKeys()));
+    return new Restore(
+        source,
+        point,
+        listener,
+        new LeaseRules(ttl, leaseRules.dropLeasedKeys(), leaseRules.endLeases()));
   }
 
   /**
@@ -132,21 +134,21 @@ public final class Restore {
     return new Restore(source, point, listener, new LeaseRules(leaseRules.missingTtl(), true));
   }
 
+  /** Ends no lease, also at an earlier point. No client of the old cluster may use the result. */
+  @Internal
+  public Restore exactly() {
+    LeaseRules rules = new LeaseRules(leaseRules.missingTtl(), leaseRules.dropLeasedKeys(), false);
+    return new Restore(source, point, listener, rules);
+  }
+
   /**
-   * Returns the leased keys whose holder changed after the point, as far as a repository has later
-   * revisions. It then reads both states. Warns and returns empty if either cannot be read.
+   * Returns the leased keys whose holder changed after the point, with the leases that a full
+   * restore ends because of that. Reads both states, if the source has later revisions. Warns and
+   * returns empty if either cannot be read.
    */
   public Optional<HolderChanges> holderChanges() throws IOException, InterruptedException {
-    try (OpenedSource opened = open(Optional.empty());
-        LeaseRepairStream state = opened.withLeases(leaseRules)) {
-      Optional<LaterLog> later = opened.laterLog();
-      if (later.isEmpty()) {
-        return Optional.of(HolderChanges.NONE);
-      }
-      while (!(state.next() instanceof End)) {
-        // The stream collects the leased keys.
-      }
-      return later.get().holderChanges(state, RevisionStream.FOREVER);
+    try (OpenedSource opened = open(Optional.empty())) {
+      return new NewClusterState(opened, this).holderChanges();
     } catch (LodestoneException e) {
       // The rest of a plan needs neither the keyset nor intact contents.
       listener.warning("cannot check which leased keys changed their holder: " + e.getMessage());
@@ -236,7 +238,7 @@ public final class Restore {
   public RevisionStream openForNewCluster() throws IOException, InterruptedException {
     OpenedSource opened = open(Optional.empty());
     opened.recordRestore();
-    return opened.withLeases(leaseRules);
+    return new NewClusterState(opened, this).open();
   }
 
   /**

@@ -45,15 +45,12 @@ public interface RestoreListener {
   /** Reports how much of a repository has been read. The total is an estimate. */
   default void bytesRead(long bytes, long totalBytes) {}
 
-  /**
-   * Returns whether to call {@link #holdersCompared}, which costs reading the backup after the
-   * point.
-   */
+  /** Returns whether to call {@link #holdersCompared}. */
   default boolean wantsHolderChanges() {
     return false;
   }
 
-  /** Reports the leased keys whose holder changed after the point of a finished restore, if any. */
+  /** Reports the leased keys whose holder changed after an earlier point. Their leases end. */
   default void holdersCompared(HolderChanges changes) {}
 
   /**

@@ -1,5 +1,7 @@
 package io.lodestone.revisions;
 
+import java.util.OptionalLong;
+
 /**
  * Determines how a sink changes leases and revisions when it writes a store from a stream.
  * Immutable.
@@ -9,8 +11,9 @@ package io.lodestone.revisions;
  *     exact copy. Some clients may have seen revisions that were lost with the source. With a large
  *     enough number, these clients never see the revision decrease. The history before the skipped
  *     revisions is marked as compacted.
+ * @param bumpFrom the revision from which the bump counts; by default the stream's last
  */
-public record StoreImportOptions(LeasePolicy leases, long bumpRevisions) {
+public record StoreImportOptions(LeasePolicy leases, long bumpRevisions, OptionalLong bumpFrom) {
   /** An exact copy. */
   public static final StoreImportOptions EXACT = new StoreImportOptions(LeasePolicy.REMAINING, 0);
 
@@ -18,5 +21,16 @@ public record StoreImportOptions(LeasePolicy leases, long bumpRevisions) {
     if (bumpRevisions < 0) {
       throw new IllegalArgumentException("a revision bump of " + bumpRevisions + " is negative");
     }
+  }
+
+  public StoreImportOptions(LeasePolicy leases, long bumpRevisions) {
+    this(leases, bumpRevisions, OptionalLong.empty());
+  }
+
+  /** Returns the revision at which a store starts whose stream ends with {@code last}. */
+  public long startRevision(long last) {
+    return bumpRevisions == 0
+        ? last
+        : Math.max(last + 1, Math.addExact(bumpFrom.orElse(last), bumpRevisions));
   }
 }

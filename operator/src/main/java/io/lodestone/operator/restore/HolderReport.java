@@ -19,12 +19,8 @@ import java.util.Optional;
 record HolderReport(ChangedHolders holders, String summary) {
   private static final String CONDITION = "LeaseHoldersUnchanged";
 
-  /** Leaves room for the remedy in a condition's message. */
+  /** Leaves room for the effect in a condition's message. */
   private static final int MAX_SUMMARY_CHARS = 700;
-
-  private static final String REMEDY =
-      "; an old lock or leader key can depose a client that still runs: restart those clients, or"
-          + " restore again with volumes.dropLeasedKeys: true";
 
   static HolderReport of(HolderChanges changes) {
     List<ChangedHolder> keys =
@@ -48,9 +44,7 @@ record HolderReport(ChangedHolders holders, String summary) {
           CONDITION,
           Assessment.no(
               "HoldersUnknown",
-              "leased keys may have changed their holder after this point, and lodestone restore"
-                  + " plan lists them"
-                  + REMEDY));
+              "the backup after this point cannot be read, so " + HolderChanges.EFFECT_IF_UNKNOWN));
     }
   }
 
@@ -69,6 +63,6 @@ record HolderReport(ChangedHolders holders, String summary) {
   private Assessment assess() {
     return holders.count() == 0
         ? Assessment.yes("SameHolders", "no leased key changed its holder after this point")
-        : Assessment.no("HoldersChanged", summary + REMEDY);
+        : Assessment.no("HoldersChanged", summary + "; " + HolderChanges.EFFECT);
   }
 }

@@ -1,9 +1,13 @@
 package io.lodestone.restore.leases;
 
 import com.google.common.collect.Comparators;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.keys.KeyServiceUnavailableException;
+import io.lodestone.repository.objects.RefusedStoreException;
+import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -12,8 +16,10 @@ import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.leases.HolderChanges;
+import io.lodestone.revisions.leases.LeaseEndingStream;
+import io.lodestone.revisions.leases.LeaseEndings;
+import io.lodestone.revisions.leases.LeaseHolders;
 import io.lodestone.revisions.leases.LeaseLookup;
-import io.lodestone.revisions.leases.LeaseRepairStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,10 +31,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The part of a lineage after a restored point. A restore does not depend on it, so a failure to
- * read it is only a warning. Immutable.
+ * The part of a lineage after a restored point. It tells which leases must end, and the TTLs of
+ * those that were recorded late. Damage in it does not fail a restore. Immutable.
  */
-public final class LaterLog implements LeaseLookup {
+public final class LaterLog implements LeaseLookup, LeaseEndingStream.Decision {
   /** At 200 leases a poll, an agent has caught up with a burst of 100,000 within this time. */
   private static final Duration LOOK_AHEAD = Duration.ofMinutes(10);
 
@@ -74,26 +80,42 @@ public final class LaterLog implements LeaseLookup {
   }
 
   /**
-   * Returns the keys whose holder changed, or warns and returns empty if that cannot be found out
-   * within {@code budget}. Reads at most what a restore of the newest state would.
-   *
-   * @param point has been read to its end
+   * Ends the leases whose keys changed their holder, or all if the log is damaged. Reads at most
+   * what a restore of the newest state would. Fails if the failure may pass, or may hit only this
+   * machine: other members would end other leases.
    */
-  public Optional<HolderChanges> holderChanges(LeaseRepairStream point, Duration budget)
-      throws InterruptedException {
-    if (!point.hasLeases()) {
-      return Optional.of(HolderChanges.NONE);
-    }
-    String unknown = "leased keys may have changed their holder after revision " + revision;
+  @Override
+  public Optional<LeaseEndings> decide(LeaseHolders point)
+      throws IOException, InterruptedException {
     try (RevisionStream later = lineage.openFromStateAt(revision)) {
-      Optional<HolderChanges> changes = point.compareHolders(later, budget);
-      if (changes.isEmpty()) {
-        warnings.accept(unknown + "; the restore's plan takes the time to list them");
+      return Optional.of(point.endChanged(later));
+    } catch (IOException
+        | UncheckedIOException
+        | UnreachableStoreException
+        | RefusedStoreException
+        | KeyServiceUnavailableException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
       }
-      return changes;
-    } catch (IOException | UncheckedIOException | LodestoneException e) {
-      warnings.accept(unknown + ", and the later backup cannot be read: " + e.getMessage());
-      return Optional.empty();
+      throw new LodestoneException(
+          "cannot check which locks changed their holder after revision "
+              + revision
+              + ": "
+              + FailureText.of(e),
+          "try again, or restore all members without leased keys, which needs no later revision",
+          e);
+    } catch (LodestoneException e) {
+      LeaseEndings all = point.endAll();
+      if (!all.isEmpty()) {
+        warnings.accept(
+            "the backup after revision "
+                + revision
+                + " cannot be read, so "
+                + HolderChanges.EFFECT_IF_UNKNOWN
+                + ": "
+                + e.getMessage());
+      }
+      return Optional.of(all);
     }
   }
 }

@@ -22,14 +22,26 @@ import java.util.Optional;
  */
 public record PointData(RecoveryPlan.Point point, Optional<Path> snapshot, Restore restore) {
   public static PointData in(Restore source, RecoveryPlan.Point point) {
-    return new PointData(point, Optional.empty(), source.at(point.revision()));
+    return new PointData(point, Optional.empty(), cut(source, point));
   }
 
   public static PointData inFile(Path snapshot, RecoveryPlan.Point point) {
-    return new PointData(
-        point,
-        Optional.of(snapshot),
-        Restore.from(RestoreSource.snapshotFile(snapshot)).at(point.revision()));
+    return new PointData(point, Optional.of(snapshot), cut(from(snapshot), point));
+  }
+
+  /** The sender has ended the leases already, which can take revisions after the point. */
+  public static PointData received(Path snapshot, RecoveryPlan.Point point) {
+    return point.endsLeases()
+        ? new PointData(point, Optional.of(snapshot), from(snapshot))
+        : inFile(snapshot, point);
+  }
+
+  private static Restore from(Path snapshot) {
+    return Restore.from(RestoreSource.snapshotFile(snapshot));
+  }
+
+  private static Restore cut(Restore source, RecoveryPlan.Point point) {
+    return (point.endsLeases() ? source : source.exactly()).at(point.revision());
   }
 
   public PointData reportingTo(RestoreListener listener) {
@@ -52,7 +64,7 @@ public record PointData(RecoveryPlan.Point point, Optional<Path> snapshot, Resto
   /** Reads all of the data, to find out how Kubernetes has encrypted them. */
   public List<ValueSample> sampleValues() throws IOException, InterruptedException {
     ValueSampler sampler = new ValueSampler();
-    try (RevisionStream rows = restore.openForNewCluster()) {
+    try (RevisionStream rows = restore.exactly().openForNewCluster()) {
       for (StreamItem item = rows.next(); !(item instanceof StreamItem.End); item = rows.next()) {
         if (item instanceof StreamItem.BaseStart) {
           sampler = new ValueSampler();

@@ -80,7 +80,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   private PointData source() {
-    return source.orElseGet(() -> PointData.inFile(state.received(), journal().plan().point()));
+    return source.orElseGet(() -> PointData.received(state.received(), journal().plan().point()));
   }
 
   @Override

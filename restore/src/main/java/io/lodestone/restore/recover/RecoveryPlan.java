@@ -91,6 +91,8 @@ public record RecoveryPlan(
    * @param lostRevisions how many later revisions the source has
    * @param knownUntil the time of the source's newest revision; nothing is known of later writes
    * @param keptPasswords the digest of the present passwords that replace those of this state
+   * @param endLeases true if the leases end whose keys changed their holder in the lost revisions;
+   *     absent in the plans of earlier releases, which may have written some members already
    */
   public record Point(
       String source,
@@ -99,7 +101,8 @@ public record RecoveryPlan(
       Instant stateAt,
       long lostRevisions,
       Instant knownUntil,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> keptPasswords) {
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> keptPasswords,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> endLeases) {
     /** A state with its own passwords. */
     public Point(
         String source,
@@ -108,11 +111,40 @@ public record RecoveryPlan(
         Instant stateAt,
         long lostRevisions,
         Instant knownUntil) {
-      this(source, lineage, revision, stateAt, lostRevisions, knownUntil, Optional.empty());
+      this(
+          source,
+          lineage,
+          revision,
+          stateAt,
+          lostRevisions,
+          knownUntil,
+          Optional.empty(),
+          Optional.empty());
     }
 
     Point withKeptPasswords(Optional<String> digest) {
-      return new Point(source, lineage, revision, stateAt, lostRevisions, knownUntil, digest);
+      return new Point(
+          source, lineage, revision, stateAt, lostRevisions, knownUntil, digest, endLeases);
+    }
+
+    /** Returns this point as a new plan has it. */
+    Point inPlan(boolean dropsLeasedKeys) {
+      Optional<Boolean> ends =
+          lostRevisions > 0 && !dropsLeasedKeys ? Optional.of(true) : Optional.empty();
+      return new Point(
+          source, lineage, revision, stateAt, lostRevisions, knownUntil, keptPasswords, ends);
+    }
+
+    @Internal
+    public boolean endsLeases() {
+      return endLeases.orElse(false);
+    }
+
+    /** The mark up to which all members compare the holders of leased keys, if they do. */
+    Optional<Complete> endOfLostRevisions() {
+      return endsLeases()
+          ? Optional.of(new Complete(revision + lostRevisions, knownUntil))
+          : Optional.empty();
     }
 
     /**
@@ -148,6 +180,7 @@ public record RecoveryPlan(
             + "-"
             + newRevision
             + point.keptPasswords().map(digest -> "-" + digest).orElse("")
+            + point.endOfLostRevisions().map(end -> "-until-" + end.revision()).orElse("")
             + (raisesRaftIndex() ? "-raised" : "")
             + (dropsLeasedKeys() ? "-unleased" : ""),
         members);

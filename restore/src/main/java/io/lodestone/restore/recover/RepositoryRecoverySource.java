@@ -299,7 +299,8 @@ public final class RepositoryRecoverySource extends RecoverySource {
                     point.stateAt(),
                     tail.revision() - point.revision(),
                     tail.at(),
-                    point.keptPasswords()))
+                    point.keptPasswords(),
+                    point.endLeases()))
         .orElse(point);
   }
 
@@ -394,7 +395,8 @@ public final class RepositoryRecoverySource extends RecoverySource {
             .withLineage(point.lineage().orElseThrow())
             .withPlannedPasswords(point.keptPasswords())
             .withoutRecording();
-    backup = point.endOfBackup().map(backup::endingWith).orElse(backup);
+    backup =
+        point.endOfBackup().or(point::endOfLostRevisions).map(backup::endingWith).orElse(backup);
     return PointData.in(
         Restore.from(location.credentials().map(backup::withCredentials).orElse(backup)), point);
   }

@@ -2,6 +2,7 @@ package io.lodestone.mvcc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.Internal;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
@@ -39,6 +40,7 @@ import io.lodestone.mvcc.rocks.RocksView;
 import io.lodestone.mvcc.size.DatabaseSize;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.revisions.leases.LeaseEndings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -332,6 +334,15 @@ public final class Engine implements AutoCloseable {
    */
   public void promote(long revision) throws IOException {
     promote(revision, applier -> applier.apply(revision));
+  }
+
+  /**
+   * Like {@link #promote(long)}, and ends these leases in the same write. Their keys take the next
+   * revision, so {@code revision} must be above that to compact the history.
+   */
+  @Internal
+  public void promote(long revision, LeaseEndings endings) throws IOException {
+    promote(revision, applier -> applier.apply(revision, endings));
   }
 
   /**

@@ -2,11 +2,13 @@ package io.lodestone.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.BindableService;
+import io.lodestone.api.Internal;
 import io.lodestone.auth.TokenProvider;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.ports.Listeners;
 import io.lodestone.ports.transport.ListenUrl;
+import io.lodestone.revisions.leases.LeaseEndings;
 import io.lodestone.server.cluster.FixedMembership;
 import io.lodestone.server.cluster.MembersFile.Stored;
 import io.lodestone.server.cluster.SwitchableMembership;
@@ -159,20 +161,35 @@ public final class ReplicaServer implements AutoCloseable {
    * @return the store, which takes writes; closing this server closes it
    */
   public StoreServer promote(Path engineDirectory, long revision) throws IOException {
-    return promote(engineDirectory, new PromotionRecord(revision, false));
+    return promote(engineDirectory, new PromotionRecord(revision, false), Optional.empty());
+  }
+
+  /**
+   * The same for a copy of an earlier point. The endings are not stored, so a start after a crash
+   * between the commit and the engine's write drops all leases instead.
+   */
+  @Internal
+  public StoreServer promote(Path engineDirectory, long revision, LeaseEndings endings)
+      throws IOException {
+    return promote(engineDirectory, new PromotionRecord(revision, true), Optional.of(endings));
   }
 
   /** The same without leases and their keys; see {@link Engine#promoteWithoutLeases}. */
   public StoreServer promoteWithoutLeases(Path engineDirectory, long revision) throws IOException {
-    return promote(engineDirectory, new PromotionRecord(revision, true));
+    return promote(engineDirectory, new PromotionRecord(revision, true), Optional.empty());
   }
 
-  private synchronized StoreServer promote(Path engineDirectory, PromotionRecord promotion)
+  private synchronized StoreServer promote(
+      Path engineDirectory, PromotionRecord promotion, Optional<LeaseEndings> endings)
       throws IOException {
     Stored self = InitialMembership.ofPromotedReplica(config, identity.replicaId());
     parts.engine().sync();
     new PromotedDirectory(config.dataDir()).commit(engineDirectory, self, promotion);
-    promotion.applyTo(parts.engine());
+    if (endings.isPresent()) {
+      parts.engine().promote(promotion.revision(), endings.get());
+    } else {
+      promotion.applyTo(parts.engine());
+    }
     useClusterId(self.clusterId());
     StoreServer started = StoreServer.takeOver(config, self, parts);
     store = Optional.of(started);

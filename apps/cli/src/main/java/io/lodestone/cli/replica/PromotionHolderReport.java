@@ -31,20 +31,28 @@ record PromotionHolderReport(long revision, Optional<HolderChanges> changes) {
   }
 
   void warnBeforePromotion(PrintWriter err) {
-    warn("'replica promote --drop-leased-keys' leaves them out", err);
+    warn(
+        "a promotion reads the later backup, and ends the leases of those keys;"
+            + " 'restore plan --at "
+            + revision
+            + "' lists them",
+        err);
   }
 
   void warnAfterPromotion(PrintWriter err) {
-    warn("restart their clients, or revoke their leases before you move the clients", err);
+    warn(HolderChanges.EFFECT_IF_UNKNOWN, err);
   }
 
-  private void warn(String remedy, PrintWriter err) {
+  private void warn(String effectIfUnknown, PrintWriter err) {
     if (changes.isPresent()) {
-      LeaseHolderReport.warn(changes.get(), remedy, err);
+      LeaseHolderReport.warn(changes.get(), err);
       return;
     }
-    err.println("warning: leased keys may have changed their holder after revision " + revision);
-    err.println("hint:  'restore plan --at " + revision + "' lists them; " + remedy);
+    err.println(
+        "warning: leased keys may have changed their holder after revision "
+            + revision
+            + "; "
+            + effectIfUnknown);
     err.flush();
   }
 }

@@ -1,8 +1,10 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.api.LeaseId;
 import io.lodestone.cli.output.Report;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.PrintWriter;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,17 +19,10 @@ public final class LeaseHolderReport {
 
   private LeaseHolderReport() {}
 
-  /** Prints a warning with its remedy, unless no holder changed. */
+  /** Says which keys changed their holder and what their clients will notice, unless none did. */
   public static void warn(HolderChanges changes, PrintWriter err) {
-    warn(changes, "--drop-leased-keys leaves them out", err);
-  }
-
-  /** The same with another remedy. */
-  public static void warn(HolderChanges changes, String remedy, PrintWriter err) {
     if (changes.count() > 0) {
-      err.println("warning: " + changes.describe());
-      err.println(
-          "hint:  an old lock or leader key can depose a client that still runs; " + remedy);
+      err.println("warning: " + changes.describe() + "; " + HolderChanges.EFFECT);
       err.flush();
     }
   }
@@ -40,6 +35,14 @@ public final class LeaseHolderReport {
         .forEach(
             change ->
                 report.row(
-                    "leasedKeys", "key", change.key(), "afterThePoint", change.kind().label()));
+                    "leasedKeys",
+                    "key",
+                    change.key(),
+                    "afterThePoint",
+                    change.kind().label(),
+                    "endedLeases",
+                    change.endedLeases().stream()
+                        .map(LeaseId::toString)
+                        .collect(Collectors.joining(" "))));
   }
 }

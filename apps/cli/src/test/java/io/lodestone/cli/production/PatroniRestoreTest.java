@@ -3,6 +3,7 @@ package io.lodestone.cli.production;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ChildProcess;
@@ -15,18 +16,20 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Follows the guide's recipe for restoring the etcd under Patroni to a point before a failover. */
+/** Restores the etcd under Patroni to a point before a failover, in both ways of the guide. */
 @Tag("slow")
 @EnabledIf("io.lodestone.testkit.production.PatroniNode#isInstalled")
 final class PatroniRestoreTest {
   @TempDir Path folder;
 
-  @Test
-  void keepsThePrimaryThatWasElectedAfterThePoint() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keepsThePrimaryThatWasElectedAfterThePoint(boolean dropsLeasedKeys) throws Exception {
     EtcdCluster.Plan plan = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd"));
     String endpoint = plan.endpoints().get(0);
     Commands backup = Commands.with("--repository=" + folder.resolve("repository"));
@@ -52,16 +55,15 @@ final class PatroniRestoreTest {
       DurableFiles.deleteTree(plan.dataDir("m1"));
 
       assertThat(beforeFailover.run("restore plan").err())
-          .contains(PatroniNode.LEADER_KEY + " (taken over)", "--drop-leased-keys");
-      assertThat(
-              beforeFailover.run("restore", "--output-file=" + folder.resolve("unsafe.db")).err())
           .contains(PatroniNode.LEADER_KEY + " (taken over)");
-      former.stop();
-      beforeFailover.run(
-          "restore",
-          "--drop-leased-keys",
-          "--bump-revision=auto",
-          "--data-dir=" + folder.resolve("etcd"));
+      String target = "--data-dir=" + folder.resolve("etcd");
+      if (dropsLeasedKeys) {
+        former.stop();
+        beforeFailover.run("restore", "--drop-leased-keys", target);
+      } else {
+        assertThat(beforeFailover.run("restore", target).err())
+            .contains(PatroniNode.LEADER_KEY + " (taken over)");
+      }
       etcd.member(0).start();
       etcd.awaitReady();
       await()
@@ -71,12 +73,29 @@ final class PatroniRestoreTest {
                   assertThat(etcd.etcdctl("get", PatroniNode.LEADER_KEY))
                       .as(current.log())
                       .contains("current"));
-      former.start(endpoint);
+      if (dropsLeasedKeys) {
+        former.start(endpoint);
+      } else {
+        awaitNextLease(etcd);
+      }
 
       awaitResult(current, "insert into orders values (2)", "INSERT 0 1");
       awaitResult(former, "select count(*), pg_is_in_recovery() from orders", "2|t");
       assertThat(former.log()).doesNotContain("promoted self");
     }
+  }
+
+  /** Waits until a node has taken the leader key from the lease that the restore gave it. */
+  private static void awaitNextLease(EtcdCluster etcd) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> {
+              JsonNode leader =
+                  new ObjectMapper()
+                      .readTree(etcd.etcdctl("get", PatroniNode.LEADER_KEY, "-w", "json"));
+              return leader.at("/kvs/0/mod_revision").asLong() > 1_000_000;
+            });
   }
 
   private static long markAndBackUp(EtcdCluster etcd, Commands backup) throws Exception {

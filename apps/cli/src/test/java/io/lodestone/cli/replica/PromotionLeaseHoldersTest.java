@@ -6,9 +6,16 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseLeasesRequest;
+import io.lodestone.api.etcdserverpb.LeaseStatus;
+import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.cli.Cli;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,19 +40,34 @@ final class PromotionLeaseHoldersTest {
   private RunningStandby standby;
   private Cli.Outcome rolledForward;
   private long held;
+  private String lease;
 
   @BeforeEach
   void rollForwardToHeldLock() throws Exception {
     source = new BackedUpEtcd(folder);
     standby =
         new RunningStandby(source.standby().delay(Duration.ofHours(1)), folder.resolve("standby"));
-    String lease = source.cluster.etcdctl("lease", "grant", "600").split(" ", 3)[1];
+    lease = source.cluster.etcdctl("lease", "grant", "600").split(" ", 3)[1];
     source.cluster.etcdctl("put", "--lease", lease, "lock", "");
+    await().atMost(RunningStandby.TIMEOUT).until(this::isLeaseBackedUp);
     held = source.kv().put(BackedUpEtcd.put("order")).getHeader().getRevision();
     source.cluster.etcdctl("del", "lock");
     source.awaitDurable(held + 1);
     source.lose();
     rolledForward = standby.run("roll-forward", "--to", Long.toString(held)).succeeded();
+  }
+
+  private boolean isLeaseBackedUp() throws Exception {
+    try (Repository repository = source.open();
+        RevisionStream log =
+            repository.source(repository.lineages().get(0)).openAtBase(Reason.INITIAL)) {
+      for (StreamItem item = log.next(); !(item instanceof End); item = log.next()) {
+        if (item instanceof LeaseState recorded && recorded.grantedTtlSeconds() == 600) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   @AfterEach
@@ -66,7 +88,7 @@ final class PromotionLeaseHoldersTest {
       assertThat(outcome.err()).contains(CHANGED);
       assertThat(outcome.json().path("changedLeaseHolders").asLong()).isOne();
     }
-    assertThat(rolledForward.err()).contains("replica promote --drop-leased-keys");
+    assertThat(rolledForward.err()).contains("holders end");
     assertThat(standby.count("lock").getCount()).isOne();
     assertThat(standby.run("promote", "--force", "--drop-leased-keys").err())
         .contains("promoted already, with its leased keys");
@@ -112,7 +134,37 @@ final class PromotionLeaseHoldersTest {
     standby = new RunningStandby(source.standby(), folder.resolve("standby"));
 
     assertThat(standby.run("promote", "--force").succeeded().err())
-        .contains("leased keys may have changed their holder after revision " + held);
+        .contains(
+            "leased keys may have changed their holder after revision " + held, "all leases end");
+    assertLockHasStandIn();
+  }
+
+  @Test
+  void endsLeaseOfChangedHolder() throws Exception {
+    standby.run("promote", "--force").succeeded();
+
+    assertLockHasStandIn();
+  }
+
+  private void assertLockHasStandIn() {
+    LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(standby.channel());
+    List<LeaseStatus> live =
+        leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList();
+    assertThat(live)
+        .extracting(LeaseStatus::getID)
+        .doesNotContain(Long.parseUnsignedLong(lease, 16));
+    assertThat(live)
+        .map(
+            one ->
+                leases.leaseTimeToLive(
+                    LeaseTimeToLiveRequest.newBuilder().setID(one.getID()).setKeys(true).build()))
+        .filteredOn(one -> one.getKeysCount() > 0)
+        .singleElement()
+        .satisfies(
+            standIn -> {
+              assertThat(standIn.getGrantedTTL()).isEqualTo(600);
+              assertThat(standIn.getKeys(0).toStringUtf8()).isEqualTo("lock");
+            });
   }
 
   @Test

@@ -78,12 +78,17 @@ record PromoteAction(ConfiguredReplica replica, boolean dropLeasedKeys) implemen
   }
 
   private static String holders(Optional<HolderChanges> changes) {
-    String danger =
-        " An old lock or leader key can depose a client that still runs; promote without leased keys to prevent that.";
     if (changes.isEmpty()) {
-      return " Leased keys may have changed their holder after this point." + danger;
+      return " The later backup was not read in time. The promotion reads it, and ends the leases"
+          + " whose keys changed their holder; if it cannot, "
+          + HolderChanges.EFFECT_IF_UNKNOWN
+          + ".";
     }
-    return changes.get().count() == 0 ? "" : " But " + changes.get().describe() + "." + danger;
+    return changes.get().count() == 0 ? "" : explain(changes.get());
+  }
+
+  private static String explain(HolderChanges changes) {
+    return " But " + changes.describe() + ": " + HolderChanges.EFFECT + ".";
   }
 
   private ActionPlan.Item item(HolderChanges.Change change) {
@@ -118,7 +123,7 @@ record PromoteAction(ConfiguredReplica replica, boolean dropLeasedKeys) implemen
         + promotion
             .holderChanges()
             .filter(changes -> changes.count() > 0)
-            .map(changes -> " But " + changes.describe() + ".")
+            .map(PromoteAction::explain)
             .orElse("");
   }
 }

@@ -194,7 +194,7 @@ public final class DatabaseBuilder implements AutoCloseable {
   }
 
   private long bumped(long complete) {
-    return Math.addExact(complete, rules.bumpRevisions());
+    return rules.startRevision(complete);
   }
 
   private static ByteString confState(RecordedRaftState identity) {

@@ -4,28 +4,30 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.Quantities;
-import io.lodestone.revisions.spill.EntryCursor;
-import io.lodestone.revisions.spill.SpillingMap;
-import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.NavigableSet;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The leased keys whose holder changed between a restored point and the newest state. Clients that
- * kept running disagree with the restored cluster about them: a former leader gets its key back, or
- * a holder never learns that its key is gone.
+ * The leased keys whose holder changed between a restored point and the newest state. They are the
+ * reason for {@link LeaseEndings}.
  *
  * @param count how many keys changed their holder
- * @param listed the first {@value #MAX_LISTED} of them, in the order of {@link Kind}, then of keys
+ * @param listed the first of them, in the order of {@link Kind}, then of keys
  */
 public record HolderChanges(long count, List<Change> listed) {
   public static final HolderChanges NONE = new HolderChanges(0, List.of());
-  private static final int MAX_LISTED = 50;
+
+  /** What {@link LeaseEndings} mean for the clients of the keys that changed their holder. */
+  public static final String EFFECT =
+      "the leases of their former and present holders end, so those clients campaign again;"
+          + " the keys expire after one TTL";
+
+  /** The same if the changes are unknown. */
+  public static final String EFFECT_IF_UNKNOWN =
+      "all leases end except those of Kubernetes, so clients campaign again;"
+          + " their keys expire after one TTL";
+
   private static final int MAX_DESCRIBED = 5;
 
   public HolderChanges {
@@ -34,12 +36,9 @@ public record HolderChanges(long count, List<Change> listed) {
 
   /** What happened to a key after the point. */
   public enum Kind {
-    /** Another lease holds it. */
+    /** Another lease holds it, or it was deleted and created again. */
     TAKEN_OVER,
-    /**
-     * A lease that is restored has gained it. The holder's renewals succeed, but its key is
-     * missing.
-     */
+    /** It has a lease now, and had none at the point or did not exist. */
     ACQUIRED,
     /** It was deleted, or has no lease any more. */
     RELEASED;
@@ -49,8 +48,20 @@ public record HolderChanges(long count, List<Change> listed) {
     }
   }
 
-  /** One key whose holder changed. */
-  public record Change(ByteString key, Kind kind) {}
+  /**
+   * One key whose holder changed.
+   *
+   * @param endedLeases the leases of the point that end because of it; a standby does not tell them
+   */
+  public record Change(ByteString key, Kind kind, List<LeaseId> endedLeases) {
+    public Change {
+      endedLeases = List.copyOf(endedLeases);
+    }
+
+    public Change(ByteString key, Kind kind) {
+      this(key, kind, List.of());
+    }
+  }
 
   /** Returns one sentence that names the first keys. */
   public String describe() {
@@ -62,54 +73,5 @@ public record HolderChanges(long count, List<Change> listed) {
             .map(change -> KeyText.of(change.key) + " (" + change.kind.label() + ")")
             .collect(Collectors.joining(", "))
         + (count > MAX_DESCRIBED ? ", and more" : "");
-  }
-
-  /** Walks both sorted lists of keys side by side. */
-  static HolderChanges between(LeasedKeys point, LeasedKeys newest, Set<LeaseId> restored)
-      throws IOException {
-    Collector changes = new Collector(KubernetesLeases.among(point));
-    EntryCursor before = point.entries();
-    EntryCursor after = newest.entries();
-    boolean hasBefore = before.next();
-    boolean hasAfter = after.next();
-    while (hasBefore || hasAfter) {
-      int order =
-          hasBefore && hasAfter
-              ? SpillingMap.ORDER.compare(before.key(), after.key())
-              : Boolean.compare(hasAfter, hasBefore);
-      if (order < 0) {
-        changes.add(before.key(), Kind.RELEASED);
-      } else if (order == 0 && !before.value().equals(after.value())) {
-        changes.add(before.key(), Kind.TAKEN_OVER);
-      } else if (order > 0 && restored.contains(LeasedKeys.leaseOf(after))) {
-        changes.add(after.key(), Kind.ACQUIRED);
-      }
-      hasBefore = order <= 0 ? before.next() : hasBefore;
-      hasAfter = order >= 0 ? after.next() : hasAfter;
-    }
-    return new HolderChanges(changes.count, List.copyOf(changes.first));
-  }
-
-  private static final class Collector {
-    final NavigableSet<Change> first =
-        new TreeSet<>(
-            Comparator.comparing(Change::kind).thenComparing(Change::key, SpillingMap.ORDER));
-    final KubernetesLeases ignored;
-    long count;
-
-    Collector(KubernetesLeases ignored) {
-      this.ignored = ignored;
-    }
-
-    void add(ByteString key, Kind kind) {
-      if (ignored.includes(key)) {
-        return;
-      }
-      count++;
-      first.add(new Change(key, kind));
-      if (first.size() > MAX_LISTED) {
-        first.pollLast();
-      }
-    }
   }
 }

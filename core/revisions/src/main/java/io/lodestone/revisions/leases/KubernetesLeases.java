@@ -1,6 +1,7 @@
 package io.lodestone.revisions.leases;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.revisions.spill.EntryCursor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +25,23 @@ record KubernetesLeases(Set<String> prefixes) {
   /** Events may have an etcd of their own, where only their usual names show what they are. */
   private static final Pattern EVENT = Pattern.compile(".*/events/[a-z0-9-]+/[^/]+\\.[0-9a-f]{16}");
 
+  static final KubernetesLeases USUAL = new KubernetesLeases(Set.of("/registry"));
+
+  /** Returns the leases that have such a key. Kubernetes shares a lease among many events. */
+  static Set<LeaseId> leasesIn(LeasedKeys keys) throws IOException {
+    KubernetesLeases kubernetes = among(keys);
+    Set<LeaseId> leases = new HashSet<>();
+    for (EntryCursor entries = keys.entries(); entries.next(); ) {
+      if (kubernetes.includes(entries.key())) {
+        leases.add(LeasedKeys.leaseOf(entries));
+      }
+    }
+    return leases;
+  }
+
   /** Takes the prefixes from the API servers' own keys. */
-  static KubernetesLeases among(LeasedKeys keys) throws IOException {
-    Set<String> prefixes = new HashSet<>(Set.of("/registry"));
+  private static KubernetesLeases among(LeasedKeys keys) throws IOException {
+    Set<String> prefixes = new HashSet<>(USUAL.prefixes);
     for (EntryCursor entries = keys.entries(); entries.next(); ) {
       Matcher server = API_SERVER.matcher(text(entries.key()));
       if (server.matches()) {

@@ -42,7 +42,6 @@ public final class LeaseRepairStream implements RevisionStream {
   private final RevisionStream source;
   private final LeaseRules rules;
   private final LeaseLookup later;
-  private final Path scratch;
   private final Consumer<String> warnings;
   private final LeasedKeys keys;
   private final Map<LeaseId, LeaseState> live = new HashMap<>();
@@ -67,7 +66,6 @@ public final class LeaseRepairStream implements RevisionStream {
     this.source = source;
     this.rules = rules;
     this.later = later;
-    this.scratch = scratch;
     this.warnings = warnings;
     this.keys = new LeasedKeys(scratch);
   }
@@ -155,23 +153,6 @@ public final class LeaseRepairStream implements RevisionStream {
       }
     }
     return appended.isEmpty() ? new End() : appended.remove();
-  }
-
-  /** Returns whether the point has any lease. Call it after the end of the stream. */
-  public boolean hasLeases() {
-    return !live.isEmpty();
-  }
-
-  /**
-   * Compares the point with the newest state. Call it after the end of the stream.
-   *
-   * @param toNewest leads from the point to the newest state, by changes or by a new base; the
-   *     caller closes it
-   * @return empty if reading it takes longer than {@code budget}
-   */
-  public Optional<HolderChanges> compareHolders(RevisionStream toNewest, Duration budget)
-      throws IOException, InterruptedException {
-    return LeaseHolders.compare(keys, live.keySet(), toNewest, budget, scratch);
   }
 
   @Override

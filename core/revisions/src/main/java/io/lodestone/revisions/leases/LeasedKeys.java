@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -29,10 +30,23 @@ final class LeasedKeys implements Closeable {
   private final BitSet everLeased = new BitSet();
 
   private final Path scratch;
+  private final boolean keepsRows;
+
+  /** Each value has the lease's id in 8 bytes, then the row if that is kept. */
   private SpillingMap leaseByKey;
 
   LeasedKeys(Path scratch) {
+    this(scratch, false);
+  }
+
+  /** Also keeps the rows, for {@link #rowOf}. Leaves out those of Kubernetes, which are large. */
+  static LeasedKeys withRows(Path scratch) {
+    return new LeasedKeys(scratch, true);
+  }
+
+  private LeasedKeys(Path scratch, boolean keepsRows) {
     this.scratch = scratch;
+    this.keepsRows = keepsRows;
     this.leaseByKey = new SpillingMap(scratch, MEMORY_BYTES);
   }
 
@@ -40,7 +54,7 @@ final class LeasedKeys implements Closeable {
     if (item instanceof RevisionRecord row) {
       long lease = row.lease();
       if (lease != 0) {
-        put(detached(row.key()), lease);
+        put(row.key(), lease, row.value());
       } else if (!everLeased.isEmpty() && everLeased.get(bitOf(row.key()))) {
         leaseByKey.remove(detached(row.key()));
       }
@@ -53,13 +67,22 @@ final class LeasedKeys implements Closeable {
 
   void putAll(LeasedKeys other) throws IOException {
     for (EntryCursor keys = other.entries(); keys.next(); ) {
-      put(detached(keys.key()), leaseOf(keys).value());
+      store(keys.key(), keys.value());
     }
   }
 
-  void put(ByteString key, long lease) throws IOException {
+  void put(KeyValue row) throws IOException {
+    put(row.getKey(), row.getLease(), row.toByteString());
+  }
+
+  private void put(ByteString key, long lease, ByteString row) throws IOException {
+    ByteString id = ByteString.copyFrom(Longs.toByteArray(lease));
+    store(key, keepsRows && !KubernetesLeases.USUAL.includes(key) ? id.concat(row) : id);
+  }
+
+  private void store(ByteString key, ByteString entry) throws IOException {
     everLeased.set(bitOf(key));
-    leaseByKey.put(key, ByteString.copyFrom(Longs.toByteArray(lease)));
+    leaseByKey.put(detached(key), detached(entry));
   }
 
   /** Copies a key, which would otherwise keep its whole row in memory. */
@@ -78,6 +101,10 @@ final class LeasedKeys implements Closeable {
 
   static LeaseId leaseOf(EntryCursor entry) throws IOException {
     return new LeaseId(entry.value().asReadOnlyByteBuffer().getLong());
+  }
+
+  static KeyValue rowOf(EntryCursor entry) throws IOException {
+    return KeyValue.parseFrom(entry.value().substring(Long.BYTES));
   }
 
   @Override

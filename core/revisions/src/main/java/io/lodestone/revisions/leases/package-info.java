@@ -3,8 +3,8 @@
  * leases by polling, so at any revision a stream may lack the lease of a key. etcd would keep such
  * a key for ever.
  *
- * <p>Start with {@link LeaseRepairStream}. {@link HolderChanges} compares a restored point with the
- * newest state.
+ * <p>Start with {@link LeaseRepairStream}. For an earlier point, {@link LeaseHolders} decides which
+ * leases end so that a lock keeps one holder, and {@link LeaseEndingStream} adds that to a stream.
  */
 @NullMarked
 package io.lodestone.revisions.leases;

@@ -20,8 +20,6 @@ import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrder;
 import io.lodestone.revisions.StreamOrigin;
-import io.lodestone.revisions.leases.HolderChanges.Change;
-import io.lodestone.revisions.leases.HolderChanges.Kind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,59 +116,6 @@ final class LeaseRepairStreamTest {
     put("config", 0);
 
     assertThat(appended(DROP, LeaseLookup.NONE)).isEmpty();
-  }
-
-  @Test
-  void listsKeysWhoseHolderChanged() throws Exception {
-    items.add(lease(2, 5));
-    List.of("leader", "kept", "done", "/registry/events/a").forEach(name -> put(name, 1));
-    try (LeaseRepairStream point = open(LeaseRules.DEFAULT, LeaseLookup.NONE)) {
-      assertThat(read(point)).endsWith(lease(1, 60));
-      items.clear();
-      put("leader", 2);
-      put("kept", 1);
-      delete("done");
-      delete("/registry/events/a");
-      put("new-lock", 2);
-      put("of-new-lease", 3);
-
-      assertThat(
-              point
-                  .compareHolders(new MemoryStream(items), RevisionStream.FOREVER)
-                  .orElseThrow()
-                  .listed())
-          .containsExactly(
-              new Change(key("leader"), Kind.TAKEN_OVER),
-              new Change(key("new-lock"), Kind.ACQUIRED),
-              new Change(key("done"), Kind.RELEASED));
-    }
-  }
-
-  @Test
-  void ignoresKubernetesOwnLeasedKeysUnderAnyPrefix() throws Exception {
-    List<String> keys =
-        List.of(
-            "/registry/masterleases/192.0.2.1",
-            "/registry/peerserverleases/apiserver-abc",
-            "/kubernetes.io/masterleases/2001:db8::1",
-            "/kubernetes.io/events/default/named-by-hand",
-            "/only-events/events/default/web.186f1c0de5a7b3c2",
-            "/registry/locks/leader",
-            "/shop/events/consumer/leader");
-    keys.forEach(name -> put(name, 1));
-    try (LeaseRepairStream point = open(LeaseRules.DEFAULT, LeaseLookup.NONE)) {
-      assertThat(read(point)).endsWith(lease(1, 60));
-      items.clear();
-      keys.forEach(name -> put(name, 2));
-
-      assertThat(
-              point
-                  .compareHolders(new MemoryStream(items), RevisionStream.FOREVER)
-                  .orElseThrow()
-                  .listed())
-          .extracting(Change::key)
-          .containsExactly(key("/registry/locks/leader"), key("/shop/events/consumer/leader"));
-    }
   }
 
   private List<StreamItem> appended(LeaseRules rules, LeaseLookup later) throws Exception {

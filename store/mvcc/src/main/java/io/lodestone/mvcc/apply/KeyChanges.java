@@ -22,6 +22,8 @@ import io.lodestone.mvcc.keyspace.KeyBounds;
 import io.lodestone.mvcc.keyspace.KeysAtRevision;
 import io.lodestone.mvcc.keyspace.RangeQueries;
 import io.lodestone.mvcc.lease.LeaseTable;
+import io.lodestone.revisions.leases.LeaseEndings;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -136,6 +138,16 @@ final class KeyChanges {
       } else {
         batch.heads(some).forEach(head -> head.ifPresent(writer::delete));
       }
+    }
+    writer.finish();
+  }
+
+  /** Writes keys whose leases exist, in one revision. */
+  void putAll(LeaseEndings.Keys keys) throws IOException {
+    RevisionWriter writer = new RevisionWriter(batch);
+    for (Optional<KeyValue> key = keys.next(); key.isPresent(); key = keys.next()) {
+      writer.put(key.get().getKey(), key.get().getValue(), key.get().getLease());
+      batch.spillIfLarge();
     }
     writer.finish();
   }

@@ -15,7 +15,11 @@ import io.lodestone.mvcc.keyspace.RowKeys;
 import io.lodestone.mvcc.members.MemberChange;
 import io.lodestone.mvcc.rocks.ColumnFamily;
 import io.lodestone.mvcc.rocks.Rows;
+import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.leases.LeaseEndings;
 import io.lodestone.revisions.leases.LeaseRules;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -50,7 +54,30 @@ public final class PromotionApplier {
   }
 
   /**
-   * Like {@link #apply}, but deletes all leases, and their keys in one further revision.
+   * Like {@link #apply(long)} for a copy of an earlier point, and carries out its lease endings.
+   *
+   * @param revision where the store continues, if that is above the revision of their keys
+   */
+  public void apply(long revision, LeaseEndings endings) {
+    createMissingLeases();
+    for (LeaseState standIn : endings.standIns()) {
+      restart(
+          Lease.newBuilder()
+              .setID(standIn.id().value())
+              .setTTL(standIn.grantedTtlSeconds())
+              .build());
+    }
+    try {
+      new KeyChanges(batch, state.leases()).putAll(endings.keys());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    endings.ended().forEach(lease -> remove(lease.value()));
+    finish(revision);
+  }
+
+  /**
+   * Like {@link #apply(long)}, but deletes all leases, and their keys in one further revision.
    *
    * @param revision where the store continues, if that is above the revision of the deletions
    */
@@ -64,11 +91,13 @@ public final class PromotionApplier {
             .toList();
     new KeyChanges(batch, state.leases())
         .deleteAll(Iterables.concat(Lists.transform(leases, id -> LeaseKeys.attached(rows, id))));
-    for (long id : leases) {
-      batch.delete(ColumnFamily.LEASE, LeaseKeys.id(id));
-      state.leases().remove(id);
-    }
+    leases.forEach(this::remove);
     finish(revision);
+  }
+
+  private void remove(long lease) {
+    batch.delete(ColumnFamily.LEASE, LeaseKeys.id(lease));
+    state.leases().remove(lease);
   }
 
   private void finish(long revision) {

@@ -128,7 +128,7 @@ final class BulkImport implements AutoCloseable {
     if (rules.bumpRevisions() == 0) {
       return new AppliedState(0, 0, complete, beside.compaction().scheduled());
     }
-    long bumped = Math.addExact(complete, rules.bumpRevisions());
+    long bumped = rules.startRevision(complete);
     RevisionRecord jump = new RevisionRecord(new Revision(bumped, 0), false, ByteString.EMPTY);
     batch.put(ColumnFamily.REVISIONS, jump.rowKey(), jump.value());
     return new AppliedState(0, 0, bumped, bumped);
