@@ -27,6 +27,7 @@ public final class ReplicaDirectorySource implements RevisionSource {
   }
 
   /** Returns the highest revision that a standby has seen beyond its copy; 0 if none. */
+  @Override
   public long highestSeenRevision() throws IOException {
     return new RevisionFloor(root).read();
   }

@@ -76,7 +76,10 @@ final class RestoredVolumesTest {
   private static EtcdCluster source;
   private static ChildProcess operator;
 
-  /** The revision before another lease took over the key {@code leader}. */
+  /**
+   * The revision before another lease took over the key {@code leader}. Ending its lease takes one
+   * more.
+   */
   private static long point;
 
   private final List<LocalWorker> workers = new ArrayList<>();
@@ -264,7 +267,7 @@ final class RestoredVolumesTest {
 
     first.awaitEnd();
     eventually().until(() -> status("blocked").phase == RestorePhase.STARTING);
-    assertVolumesHaveTheExpectedHash("blocked", point);
+    assertVolumesHaveTheExpectedHash("blocked", point + 1);
   }
 
   @Test
@@ -287,11 +290,11 @@ final class RestoredVolumesTest {
     runWorkers("earlier");
 
     assertThat(awaitReason("earlier", "HoldersChanged"))
-        .contains("leader (taken over)", "volumes.dropLeasedKeys");
+        .contains("leader (taken over)", "holders end");
     assertThat(status("earlier").changedLeaseHolders.orElseThrow().keys())
         .containsExactly(new ChangedHolder("leader", "taken over"));
     awaitWarning("earlier", "HoldersChanged");
-    assertVolumesHaveTheExpectedHash("earlier", point);
+    assertVolumesHaveTheExpectedHash("earlier", point + 1);
 
     scale("earlier", 0);
 
@@ -334,7 +337,7 @@ final class RestoredVolumesTest {
     cluster.kubectl("set env statefulset/chart ETCD_DISASTER_RECOVERY=no");
     runWorkers("chart");
 
-    assertVolumesHaveTheExpectedHash("chart", point);
+    assertVolumesHaveTheExpectedHash("chart", point + 1);
     assertThat(status("chart").oldData.orElseThrow()).startsWith("../");
     assertThat(removalLog).doesNotExist();
     assertThat(restored("chart", 1).recordedMembers().members())
@@ -418,7 +421,7 @@ final class RestoredVolumesTest {
     declareRestore("scratch", "replace: always");
     runWorkers("scratch");
 
-    assertVolumesHaveTheExpectedHash("scratch", point);
+    assertVolumesHaveTheExpectedHash("scratch", point + 1);
     assertThat(repairSettings("scratch")).doesNotContain("ETCD_WAL_DIR");
   }
 

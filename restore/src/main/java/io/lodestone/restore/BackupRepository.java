@@ -40,6 +40,7 @@ import io.lodestone.restore.users.UserHistory;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.leases.LeaseEndingStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -99,12 +100,19 @@ public final class BackupRepository extends RestoreSource {
   }
 
   /**
-   * A restore of this mark's revision leaves out what was {@linkplain RepositorySource#endingWith
-   * recorded after it}.
+   * Takes the backup to end with this mark, so that members which are restored later get the same
+   * state. A restore of its revision leaves out what was {@linkplain RepositorySource#endingWith
+   * recorded after it}. One of an earlier revision compares the holders of leased keys up to it.
    */
   @Internal
   public BackupRepository endingWith(Complete end) {
     return with(copy -> copy.earlierEnd = Optional.of(end));
+  }
+
+  /** Like {@link #endingWith}, and includes all that was recorded at this revision. */
+  @Internal
+  public BackupRepository endingAt(long revision) {
+    return endingWith(new Complete(revision, Instant.MAX));
   }
 
   /**
@@ -593,13 +601,24 @@ public final class BackupRepository extends RestoreSource {
 
     @Override
     public Optional<LaterLog> laterLog(Consumer<String> warnings) {
-      return point.leftOutRevisions() == 0
-          ? Optional.empty()
-          : Optional.of(
-              new LaterLog(
-                  repository.source(point.lineage()).readingAhead(objectsAhead),
-                  point.revision(),
-                  warnings));
+      return earlierEnd
+          .filter(end -> end.revision() >= point.revision())
+          .or(() -> point.tail().map(tail -> new Complete(tail.revision(), tail.at())))
+          .filter(end -> point.leftOutRevisions() > 0)
+          .map(
+              end ->
+                  new LaterLog(
+                      repository.source(point.lineage()).readingAhead(objectsAhead),
+                      point.revision(),
+                      end,
+                      warnings));
+    }
+
+    @Override
+    public Optional<LeaseEndingStream.Decision> leaseDecision(Consumer<String> warnings) {
+      return laterLog(warnings)
+          .filter(LaterLog::hasLaterRevisions)
+          .map(LeaseEndingStream.Decision.class::cast);
     }
 
     /** Without recording, the process that has chosen the point has warned already. */

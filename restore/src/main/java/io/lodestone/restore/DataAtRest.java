@@ -2,15 +2,16 @@ package io.lodestone.restore;
 
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.leases.LaterRevisions;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionSource;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.leases.LeaseEndingStream;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -38,12 +39,17 @@ final class DataAtRest extends RestoreSource {
           name + " has no timestamps for its revisions", "choose a revision, or omit the point");
     }
     RevisionSource data = source.get();
-    RevisionStream all = data.openAtBase(Reason.INITIAL);
     OptionalLong until = point.revision();
+    LaterRevisions all = new LaterRevisions(data, until, listener::warning);
     return new OpenedSource(
         until.isPresent() ? new RevisionLimitStream(all, until.getAsLong()) : all,
         listener,
         new OpenedSource.Owner() {
+          @Override
+          public Optional<LeaseEndingStream.Decision> leaseDecision(Consumer<String> warnings) {
+            return all.mayExist() ? Optional.of(all) : Optional.empty();
+          }
+
           @Override
           public void verify() throws IOException {
             if (data instanceof SnapshotFileSource file) {

@@ -27,7 +27,7 @@ final class NewClusterState {
     this.source = source;
     this.rules = restore.leaseRules();
     this.listener = restore.listener();
-    this.decision = rules.endLeases() ? source.laterLog().map(later -> later) : Optional.empty();
+    this.decision = rules.endLeases() ? source.leaseDecision() : Optional.empty();
   }
 
   /** Closing the result closes the source. */

@@ -11,6 +11,7 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.revisions.leases.LeaseEndingStream;
 import io.lodestone.revisions.leases.LeaseLookup;
 import io.lodestone.revisions.leases.LeaseRepairStream;
 import io.lodestone.revisions.leases.LeaseRules;
@@ -51,6 +52,11 @@ final class OpenedSource implements RevisionStream {
     }
 
     default Optional<LaterLog> laterLog(Consumer<String> warnings) {
+      return Optional.empty();
+    }
+
+    /** Returns empty if the source certainly has nothing after the point. */
+    default Optional<LeaseEndingStream.Decision> leaseDecision(Consumer<String> warnings) {
       return Optional.empty();
     }
 
@@ -109,8 +115,13 @@ final class OpenedSource implements RevisionStream {
         this, rules, later, RestoreSource.temporaryDirectory(), listener::warning);
   }
 
+  /** Returns what tells which leases end, if the source may have revisions after the point. */
+  Optional<LeaseEndingStream.Decision> leaseDecision() {
+    return owner.leaseDecision(listener::warning);
+  }
+
   /** Returns what the source has after the point, if it is a repository and has anything. */
-  Optional<LaterLog> laterLog() {
+  private Optional<LaterLog> laterLog() {
     return owner.laterLog(listener::warning);
   }
 

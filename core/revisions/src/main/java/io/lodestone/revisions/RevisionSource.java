@@ -28,4 +28,9 @@ public interface RevisionSource {
       throws IOException, InterruptedException {
     return openAfter(revision);
   }
+
+  /** The highest revision of which a copy has heard, even if it lacks it; 0 if it knows none. */
+  default long highestSeenRevision() throws IOException {
+    return 0;
+  }
 }

@@ -84,9 +84,6 @@ final class RestoreAttempt {
         keys(task, cluster);
       } else {
         intoEmptyCluster(options, clusterId);
-        if (task.point().leftOutRevisions() > 0) {
-          progress.holders = restore.holderChanges().map(HolderReport::of);
-        }
       }
     }
   }
@@ -199,21 +196,9 @@ final class RestoreAttempt {
    * Returns the number of rows.
    */
   private long read(RestoreTask.MemberVolume volume) throws IOException, InterruptedException {
-    RestoreListener listener =
-        new Reading() {
-          @Override
-          public boolean wantsHolderChanges() {
-            return progress.holders.isEmpty();
-          }
-
-          @Override
-          public void holdersCompared(HolderChanges changes) {
-            progress.holders = Optional.of(HolderReport.of(changes));
-          }
-        };
     FullRestore toFile =
         (volume.dropLeasedKeys() ? restore.withoutLeasedKeys() : restore)
-            .reportingTo(listener)
+            .reportingTo(new Reading())
             .into(RestoreTarget.snapshotFile(stateFile()))
             .withBump(RevisionBump.of(volume.bumpRevisions()));
     RestoreResult read =
@@ -358,6 +343,16 @@ final class RestoreAttempt {
 
   /** Shows the first half of the work. */
   private class Reading implements RestoreListener {
+    @Override
+    public boolean wantsHolderChanges() {
+      return true;
+    }
+
+    @Override
+    public void holdersCompared(HolderChanges changes) {
+      progress.holders = Optional.of(HolderReport.of(changes));
+    }
+
     @Override
     public boolean wantsBytes() {
       return true;

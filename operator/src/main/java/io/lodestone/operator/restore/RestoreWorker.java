@@ -60,7 +60,10 @@ public record RestoreWorker(JobChannel job) {
       RestoreTask task = job.task(RestoreTask.class);
       RepositorySettings settings = task.repository().toRepository(mounts.secrets());
       RestoreSource backup =
-          RestorePoints.source(settings).withLineage(task.point().lineage()).withoutRecording();
+          RestorePoints.source(settings)
+              .withLineage(task.point().lineage())
+              .endingAt(task.point().revision() + task.point().leftOutRevisions())
+              .withoutRecording();
       Restore restore = Restore.from(backup).at(task.point().revision());
       new RestoreAttempt(job, progress, restore, mounts, work.path()).run(task);
       progress.percent = 100;

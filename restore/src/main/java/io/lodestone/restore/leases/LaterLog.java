@@ -40,15 +40,19 @@ public final class LaterLog implements LeaseLookup, LeaseEndingStream.Decision {
 
   private final RepositorySource lineage;
   private final long revision;
+  private final Complete end;
   private final Consumer<String> warnings;
 
   /**
    * @param lineage up to its end
    * @param revision the restored point
+   * @param end the mark up to which holders are compared; the same for all members of a cluster
    */
-  public LaterLog(RepositorySource lineage, long revision, Consumer<String> warnings) {
+  public LaterLog(
+      RepositorySource lineage, long revision, Complete end, Consumer<String> warnings) {
     this.lineage = lineage.withoutDetours();
     this.revision = revision;
+    this.end = end;
     this.warnings = warnings;
   }
 
@@ -79,6 +83,11 @@ public final class LaterLog implements LeaseLookup, LeaseEndingStream.Decision {
     return found;
   }
 
+  /** Returns whether a key can have changed between the point and the end mark. */
+  public boolean hasLaterRevisions() {
+    return end.revision() > revision;
+  }
+
   /**
    * Ends the leases whose keys changed their holder, or all if the log is damaged. Reads at most
    * what a restore of the newest state would. Fails if the failure may pass, or may hit only this
@@ -87,7 +96,7 @@ public final class LaterLog implements LeaseLookup, LeaseEndingStream.Decision {
   @Override
   public Optional<LeaseEndings> decide(LeaseHolders point)
       throws IOException, InterruptedException {
-    try (RevisionStream later = lineage.openFromStateAt(revision)) {
+    try (RevisionStream later = lineage.endingWith(end).openFromStateAt(revision)) {
       return Optional.of(point.endChanged(later));
     } catch (IOException
         | UncheckedIOException

@@ -13,6 +13,7 @@ import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.file.FileObjectStore;
+import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RestoreSource;
@@ -81,6 +82,17 @@ final class LaterLogTest {
 
     List<StreamItem> restored = read(Restore.from(RestoreSource.repository(folder.toString())));
     assertThat(restored).filteredOn(LeaseState.class::isInstance).containsExactly(LEASE);
+  }
+
+  @Test
+  void comparesHoldersOnlyUpToThePlannedEnd() throws Exception {
+    writeTakeovers();
+    BackupRepository backup = RestoreSource.repository(folder.toString());
+
+    assertThat(lastValue(read(Restore.from(backup)))).isEqualTo("holder 4");
+    assertThat(lastValue(read(Restore.from(backup.endingAt(3))))).isEqualTo("holder 3");
+    assertThat(read(Restore.from(backup.endingAt(2))))
+        .isEqualTo(read(Restore.from(backup).exactly()));
   }
 
   @Test

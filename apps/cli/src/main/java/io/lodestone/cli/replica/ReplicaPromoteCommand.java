@@ -158,12 +158,7 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
   private Report copy(Path from, Path into) throws IOException, InterruptedException {
     List<String> answering = force ? List.of() : probe().requireNoQuorum();
     RestoreResult result = promote(from, into);
-    TransferReport transfer = result.transfer();
     PrintWriter err = command.commandLine().getErr();
-    if (transfer.leases() > 0
-        && new ReplicaDirectorySource(from).highestSeenRevision() > transfer.revision()) {
-      new PromotionHolderReport(transfer.revision(), Optional.empty()).warnBeforePromotion(err);
-    }
     DirectoryOwnerHint.of(List.of(into)).forEach(err::println);
     return withMembers(report(result, into), answering);
   }

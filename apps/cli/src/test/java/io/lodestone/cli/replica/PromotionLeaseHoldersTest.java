@@ -168,6 +168,23 @@ final class PromotionLeaseHoldersTest {
   }
 
   @Test
+  void endsLeasesOfStoppedStandby() throws Exception {
+    standby.close();
+
+    Cli.Outcome promoted =
+        Cli.run(
+                Cli.words(
+                    "replica promote --force --output json --data-dir",
+                    folder.resolve("standby").toString(),
+                    "--store-dir",
+                    folder.resolve("store").toString()))
+            .succeeded();
+
+    assertThat(promoted.err()).contains("all leases end");
+    assertThat(promoted.json().path("replicaRevision").asLong()).isEqualTo(held + 1);
+  }
+
+  @Test
   void dropsLeasedKeysOfStoppedStandby() throws Exception {
     standby.close();
 

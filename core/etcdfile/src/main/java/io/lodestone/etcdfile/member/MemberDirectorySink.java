@@ -50,7 +50,7 @@ public final class MemberDirectorySink implements RevisionSink {
   private final List<MemberSpec> owners = new ArrayList<>();
   private final DatabaseBuilder builder;
   private final List<DatabaseCopy> copies = new ArrayList<>();
-  private final long bumpRevisions;
+  private final StoreImportOptions rules;
   private FirstRaftIndex firstIndex = FirstRaftIndex.LOWEST;
   private Supplier<String> token;
   private boolean holdsLeases;
@@ -94,7 +94,7 @@ public final class MemberDirectorySink implements RevisionSink {
     this.cluster = cluster;
     this.token = cluster::token;
     this.copyEveryBytes = copyEveryBytes;
-    this.bumpRevisions = rules.bumpRevisions();
+    this.rules = rules;
     requireKnownNames(cluster, dataDirs);
     requireFree(dataDirs, walDirs);
     try {
@@ -206,7 +206,7 @@ public final class MemberDirectorySink implements RevisionSink {
   public long commit() throws IOException {
     ClusterSpec named = new ClusterSpec(token.get(), cluster.members());
     List<Member> members = named.membersById();
-    long index = authEnabled ? firstIndex.choose(Math.addExact(revision, bumpRevisions)) : 0;
+    long index = authEnabled ? firstIndex.choose(rules.startRevision(revision)) : 0;
     NewClusterLog log =
         new NewClusterLog(
             named.clusterId(),
