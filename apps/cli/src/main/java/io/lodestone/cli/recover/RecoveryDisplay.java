@@ -19,6 +19,7 @@ import io.lodestone.restore.recover.RecoveryOverview.Remaining;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.Rejoin;
 import io.lodestone.restore.recover.UndoOverview;
+import io.lodestone.restore.users.UserChanges;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -35,6 +36,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   private final PrintWriter err;
   private List<String> elsewhere = List.of();
   private List<String> leftOut = List.of();
+  private List<String> users = List.of();
   private final Set<String> withControlPlane = new HashSet<>();
   private final Set<String> shownSteps = new HashSet<>();
   private final List<String> leftToDo = new ArrayList<>();
@@ -65,6 +67,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                 : "")
             + "whatever was written after "
             + time(point.knownUntil()));
+    users.forEach(text -> line("users", text));
     if (plan.dropsLeasedKeys()) {
       line("left out", "all leases and their keys");
     }
@@ -81,6 +84,11 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                   .map(host -> SshLogin.suggestedFor(host.name()))
                   .collect(Collectors.joining(",")));
     }
+  }
+
+  @Override
+  public void usersCompared(UserChanges changes) {
+    users = changes.describe();
   }
 
   @Override
