@@ -135,7 +135,10 @@ public final class ColdMigration {
             HistorySynthesisCheck.require(base, destination, timeout);
           }
         }
-        raiseRaftIndex(destination, source, tracker);
+        if (hasAuthentication()) {
+          listener.usersLeftBehind();
+          raiseRaftIndex(destination, source, tracker);
+        }
         Moved moved = move(destination, tracker);
         tracker.enter(Phase.DONE);
         journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
@@ -199,9 +202,6 @@ public final class ColdMigration {
       throws IOException, InterruptedException {
     long revision;
     try (EtcdDatabase database = EtcdDatabase.open(directory.coldSource())) {
-      if (!hasAuthentication(database)) {
-        return;
-      }
       revision = database.revision();
     }
     tracker.waitFor("the destination's Raft index to pass the source's");
@@ -220,11 +220,13 @@ public final class ColdMigration {
     }
   }
 
-  private static boolean hasAuthentication(EtcdDatabase database) throws IOException {
-    ItemReader<SideState> states = database.nonKeyStateExceptLeases();
-    for (Optional<SideState> state = states.next(); state.isPresent(); state = states.next()) {
-      if (state.get() instanceof AuthState auth) {
-        return auth.enabled();
+  private boolean hasAuthentication() throws IOException {
+    try (EtcdDatabase database = EtcdDatabase.open(directory.coldSource())) {
+      ItemReader<SideState> states = database.nonKeyStateExceptLeases();
+      for (Optional<SideState> state = states.next(); state.isPresent(); state = states.next()) {
+        if (state.get() instanceof AuthState auth) {
+          return auth.enabled();
+        }
       }
     }
     return false;

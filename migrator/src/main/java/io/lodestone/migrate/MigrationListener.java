@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import io.lodestone.migrate.journal.Phase;
 import java.time.Duration;
+import org.slf4j.LoggerFactory;
 
 /**
  * Receives the phases and the progress of a migration. The methods are called on the migration's
@@ -29,6 +30,14 @@ public interface MigrationListener {
    * {@code leaseGrace}, to keep the leases of those that are on their way.
    */
   default void opened(Duration leaseGrace) {}
+
+  /** Reports that a stopped source had authentication on, which a cold migration does not move. */
+  default void usersLeftBehind() {
+    LoggerFactory.getLogger(ColdMigration.class)
+        .atWarn()
+        .addKeyValue("hint", "set up users and authentication on the destination, if it has none")
+        .log("the source had authentication on, and its users and roles are not moved");
+  }
 
   /** Reports that the migration waits for a person, at most once in each phase. */
   default void paused(Phase phase) {}

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,39 @@ final class ColdMigrationTest {
       assertThat(fresh.leases()).isEqualTo(leases);
       assertThat(Move.put(fresh, "next", "there")).isEqualTo(moved.revision() + 1);
     }
+  }
+
+  @Test
+  void reportsUsersThatAreLeftBehind() throws Exception {
+    Path file = folder.resolve("last.db");
+    try (EtcdCluster source = start("3.5", "source")) {
+      source.etcdctl("put", "a", "1");
+      source.etcdctl("snapshot", "save", file.toString());
+    }
+    AtomicInteger reports = new AtomicInteger();
+    MigrationListener listener =
+        new MigrationListener() {
+          @Override
+          public void entered(Phase phase) {}
+
+          @Override
+          public void progress(MigrationStatus status) {}
+
+          @Override
+          public void usersLeftBehind() {
+            reports.incrementAndGet();
+          }
+        };
+
+    try (EtcdCluster destination = start("3.5", "destination")) {
+      Moved unused =
+          migration(destination, listener)
+              .run(
+                  "last",
+                  withRaftIndex(() -> new SnapshotFileSource(file).openAtBase(Reason.INITIAL)));
+    }
+
+    assertThat(reports).hasValue(1);
   }
 
   private static final class Halted extends RuntimeException {
