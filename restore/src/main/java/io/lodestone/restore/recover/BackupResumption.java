@@ -5,8 +5,6 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Deadline;
-import io.lodestone.repository.objects.RefusedStoreException;
-import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.recover.RecoveryOutcome.Backup;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -15,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,15 +27,19 @@ final class BackupResumption {
   /** The recovery of another machine may be about to start its agent. */
   private static final Duration AGENT_START = Duration.ofSeconds(20);
 
-  private static final String AGAIN = "then run this command again within ten minutes";
-
   private final RecoveryHosts hosts;
   private final RecoveryOptions options;
   private final RecoveryOverview overview;
   private final RecoverySource source;
+  private final CopyCheck copy;
   private final List<Shortfall> shortfalls = new ArrayList<>();
 
-  BackupResumption(RecoveryHosts hosts, RecoveryOptions options, RecoveryPlanner.Planned planned) {
+  BackupResumption(
+      RecoveryHosts hosts,
+      RecoveryOptions options,
+      RecoveryPlanner.Planned planned,
+      CopyCheck copy) {
+    this.copy = copy;
     this.hosts = hosts;
     this.options = options;
     this.overview = planned.overview();
@@ -54,9 +55,8 @@ final class BackupResumption {
     if (!options.restoresAgent) {
       return runsAgent() ? Backup.UNCHECKED : Backup.NO_AGENT;
     }
-    Optional<Shortfall> withheld = runsAgent() ? Optional.empty() : whyAgentStaysOff();
-    if (withheld.isPresent()) {
-      shortfalls.add(withheld.get());
+    if (mustLeaveBackupAlone()) {
+      shortfalls.add(copy.shortfall());
       return Backup.NO_AGENT;
     }
     installRepairs();
@@ -83,41 +83,20 @@ final class BackupResumption {
     return false;
   }
 
-  /** The probes cannot see a cluster in another network, but its backup shows that it runs. */
-  private Optional<Shortfall> whyAgentStaysOff() throws InterruptedException {
-    if (overview.hosts().stream().noneMatch(RecoveryOverview.Host::restoresAgent)) {
-      return Optional.empty();
+  /**
+   * An agent that runs is not ours to hold back. Nor does one that was only stopped have to wait
+   * for a repository that is away: it keeps the changes in its journal meanwhile.
+   */
+  private boolean mustLeaveBackupAlone() throws IOException, InterruptedException {
+    if (runsAgent()) {
+      return false;
     }
-    RecoveryPlan plan = overview.plan();
-    try {
-      return source
-          .newestPoint()
-          .filter(
-              newest ->
-                  newest.revision() < plan.newRevision()
-                      && newest.knownUntil().isAfter(plan.madeAt()))
-          .map(
-              newest ->
-                  new Shortfall(
-                      "the original cluster is still being backed up, so this is a copy, and its agent is not started",
-                      "if this cluster replaces the original, stop that one, and start the agent here",
-                      RecoveryRemedy.INSTALL_AGENT));
-    } catch (IOException
-        | UncheckedIOException
-        | UnreachableStoreException
-        | RefusedStoreException e) {
-      return Optional.of(
-          new Shortfall(
-              "the agent is not started, since the repository cannot be asked whether this is a copy: "
-                  + e.getMessage(),
-              "make the repository answer, " + AGAIN + ", or start the agent yourself",
-              RecoveryRemedy.INSTALL_AGENT));
-    } catch (LodestoneException e) {
-      // After a loss of data or damage, the backup has no newest point until an agent runs.
-      options.listener.warning(
-          "cannot tell whether the original cluster is still backed up: " + e.getMessage());
-      return Optional.empty();
-    }
+    copy.lookAgain();
+    return switch (copy.original()) {
+      case REPLACED -> false;
+      case LIVES -> true;
+      case UNKNOWN -> overview.hosts().stream().anyMatch(RecoveryOverview.Host::restoresAgent);
+    };
   }
 
   /** Returns whether any agent was started. */

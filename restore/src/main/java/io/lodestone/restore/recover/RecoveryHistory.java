@@ -15,7 +15,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -93,6 +96,22 @@ public final class RecoveryHistory {
           return false;
         })
         .orElse(false);
+  }
+
+  /**
+   * Returns where the backups of the clusters end that a plan replaces, each with its cluster's id.
+   * Unlike the other methods, this fails if the repository does.
+   */
+  List<Map.Entry<Long, LogTail>> endsBefore(RecoveryPlan plan) throws IOException {
+    Repository repository = access.repository();
+    List<Map.Entry<Long, LogTail>> ends = new ArrayList<>();
+    for (Lineage lineage : inUse(repository, plan)) {
+      repository
+          .tail(lineage)
+          .filter(tail -> tail.revision() < plan.newRevision())
+          .ifPresent(tail -> ends.add(Map.entry(lineage.clusterId(), tail)));
+    }
+    return ends;
   }
 
   /** The lineages that a plan's cluster replaces, and its own once that has begun. */

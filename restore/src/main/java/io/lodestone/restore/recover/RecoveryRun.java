@@ -53,7 +53,7 @@ final class RecoveryRun {
   record Result(List<RecoveredMember> members, RecoveryOutcome outcome) {}
 
   Result recover(RecoveryPlanner.Planned planned) throws IOException, InterruptedException {
-    boolean isCopy = !options.restoresAgent;
+    CopyCheck copy = new CopyCheck(hosts, options, planned);
     Duration quorumTimeout = options.quorumTimeout;
     RecoveryOverview overview = planned.overview();
     RecoverySource source = planned.source();
@@ -68,13 +68,16 @@ final class RecoveryRun {
               overview,
               host -> !host.installation().hasMember() && host.remaining().stopsServices());
       each(fresh, Step.RESTORE, host -> host.stage().forEach(listener::warning));
+      if (!fresh.isEmpty()) {
+        copy.lookBeforeStop();
+      }
       if (!controlPlanes.isEmpty()) {
         inParallel(controlPlanes, RecoveryHost::stage);
         stop(planned, controlPlanes);
       }
       stop(planned, stopping);
       requireNoLostWrites(planned);
-      boolean recorded = !fresh.isEmpty() && record(planned, isCopy);
+      boolean recorded = !fresh.isEmpty() && record(planned, !replacesOriginal(copy));
       each(stopping, Step.REPLACE, RecoveryHost::replace);
       inParallel(controlPlanes, RecoveryHost::replace);
       start(overview, quorumTimeout);
@@ -88,12 +91,16 @@ final class RecoveryRun {
       addMember(members, host, host.steps().finish());
     }
     List<Shortfall> shortfalls = shortfallsOf(overview, members);
-    if (!isCopy) {
+    if (options.restoresAgent && copy.original() != CopyCheck.Original.LIVES) {
       shortfalls.addAll(ControlPlaneAdvice.find(overview, options).shortfalls(overview));
     }
-    RecoveryOutcome protection = new BackupResumption(hosts, options, planned).run();
+    RecoveryOutcome protection = new BackupResumption(hosts, options, planned, copy).run();
     shortfalls.addAll(protection.shortfalls());
     return new Result(members, new RecoveryOutcome(protection.backup(), shortfalls));
+  }
+
+  private boolean replacesOriginal(CopyCheck copy) {
+    return options.restoresAgent && copy.original() == CopyCheck.Original.REPLACED;
   }
 
   private List<Shortfall> shortfallsOf(RecoveryOverview overview, List<RecoveredMember> members)

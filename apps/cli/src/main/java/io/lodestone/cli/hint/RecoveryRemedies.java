@@ -24,6 +24,8 @@ final class RecoveryRemedies {
       case INSTALL_AGENT ->
           "sudo lodestone init REPOSITORY --keyset FILE --service, with your earlier --keep";
       case FROM_SURVIVOR -> "--from-survivor, on that machine or with --hosts";
+      case DECLARE_COPY -> "for an exercise, pass --no-agent";
+      case TAKE_OVER_BACKUP -> "if the original cannot be stopped, --accept backup-takeover";
       case CHECK_BACKUP -> "lodestone status";
       case COMPARE_MEMBERS -> "lodestone inspect";
       case INSTALL_REPAIR -> "sudo lodestone init --auto-repair";

@@ -115,7 +115,7 @@ final class HostPlan {
     if (host.restoresAgent()) {
       line(
           "install",
-          "the backup agent, with its last settings; for a copy of a cluster, use --no-agent");
+          "the backup agent, with its last settings, unless the original cluster still runs");
     }
     if (host.restoresRepair()) {
       line("install", "automatic repair, as it was");

@@ -68,7 +68,7 @@ final class MachineOptions {
   @Option(
       names = "--no-agent",
       description =
-          "do not bring the backup agent back on replaced machines; use it for a copy of a cluster")
+          "make a copy of the cluster: start no backup agent, and leave the backup to the original")
   private boolean noAgent;
 
   @Option(

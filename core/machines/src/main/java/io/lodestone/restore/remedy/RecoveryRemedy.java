@@ -39,6 +39,10 @@ public enum RecoveryRemedy implements Remedy {
   REJOIN_POD,
   /** Take the data from the newest member, instead of the backup. */
   FROM_SURVIVOR,
+  /** Say that the recovered cluster is a copy, which needs no backup. */
+  DECLARE_COPY,
+  /** Back the recovered cluster up in the place of one that still runs. */
+  TAKE_OVER_BACKUP,
   /** Install and start the backup agent. */
   INSTALL_AGENT,
   /** Ask for the verdict on the backup. */

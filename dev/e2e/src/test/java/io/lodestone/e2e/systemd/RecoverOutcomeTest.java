@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lodestone.e2e.lab.SystemdMachine;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +71,35 @@ final class RecoverOutcomeTest {
   }
 
   @Test
+  void takesBackupOfLivingOriginalIfThatIsAccepted() throws Exception {
+    try (SystemdMachine copy = bareMachine()) {
+      assertThat(run(copy, recoverOnBareMachine() + " --accept backup-takeover", 0))
+          .contains("started the backup agent");
+    }
+    assertThat(folder.resolve("backup/successions")).isNotEmptyDirectory();
+  }
+
+  @Test
+  void doesNotMistakeRollbackForCopy() throws Exception {
+    assertThat(run(machine, "recover --yes --replace-running", 0))
+        .doesNotContain("checking whether");
+    assertThat(folder.resolve("backup/successions")).isNotEmptyDirectory();
+  }
+
+  private SystemdMachine bareMachine() throws IOException {
+    SystemdMachine bare = new SystemdMachine(folder.resolve("copy"), "host");
+    Files.createDirectories(bare.path("/etc/systemd/system"));
+    bare.boot("--net");
+    return bare;
+  }
+
+  private String recoverOnBareMachine() throws Exception {
+    Path keyset = folder.resolve("keyset.json");
+    machine.run("cp /etc/lodestone/default.keyset.json " + keyset);
+    return "recover --yes --repository " + folder.resolve("backup") + " --keyset " + keyset;
+  }
+
+  @Test
   void keepsWritesThatOnlyTheMemberHas() throws Exception {
     machine.run(
         "systemctl stop lodestone-agent && " + ETCDCTL + "put order paid && systemctl stop etcd");
@@ -80,5 +110,23 @@ final class RecoverOutcomeTest {
 
     run(machine, "recover --yes --from-survivor", 0);
     assertThat(machine.run(ETCDCTL + "get order")).contains("paid");
+  }
+
+  @Test
+  void leavesBackupOfLivingOriginalAlone() throws Exception {
+    String recover = recoverOnBareMachine();
+    try (SystemdMachine copy = bareMachine()) {
+      assertThat(run(copy, recover, 3)).contains("is a copy", "--accept backup-takeover");
+      assertThat(copy.run(ETCDCTL + "get owner")).contains("production");
+      copy.run("! systemctl is-active lodestone-agent && ! systemctl is-enabled lodestone-agent");
+      // A repeated command finds the recovery finished, and must not start the agent either.
+      assertThat(run(copy, recover, 3)).contains("is a copy");
+    }
+    assertThat(folder.resolve("backup/successions")).doesNotExist();
+
+    // The agent has confirmed the cluster a moment ago, but this loss is real.
+    machine.run(LOSE_DATA);
+    assertThat(run(machine, "recover --yes --output json", 0)).contains("\"backup\" : \"resumed\"");
+    assertThat(folder.resolve("backup/successions")).isNotEmptyDirectory();
   }
 }
