@@ -110,6 +110,11 @@ final class InstalledMember implements LocalMember {
   }
 
   @Override
+  public long revisionAbove(DataPlace place, long known) {
+    return new AppliedRevision(place.data(), place.wal(), scratch.path()).above(known).orElse(0);
+  }
+
+  @Override
   public long storedRevision(DataPlace place) {
     return new SurvivingMember(place).storedRevision();
   }

@@ -70,6 +70,12 @@ public interface LocalMember extends AutoCloseable {
   /** The revision in a database, which its log may exceed; 0 if it is lost or damaged. */
   long storedRevision(DataPlace place);
 
+  /** The revision that the data have with their log; 0 unless that is above {@code known}. */
+  default long revisionAbove(DataPlace place, long known) {
+    long stored = storedRevision(place);
+    return stored > known ? stored : 0;
+  }
+
   /** The state of authentication in a database; empty if it is lost or damaged. */
   Optional<AuthState> storedAuth(DataPlace place);
 

@@ -204,6 +204,12 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
+  public long revisionAbove(long known) {
+    long stored = storedRevision();
+    return stored > known ? stored : member.revisionAbove(inUse(), known);
+  }
+
+  @Override
   public Optional<AuthState> storedAuth(Optional<RecoveryPlan> before) throws IOException {
     return member.storedAuth(place(before));
   }

@@ -93,15 +93,15 @@ record LostWrites(
       throws IOException, InterruptedException {
     List<Host> hosts =
         surveyor.hosts().all().stream().filter(host -> !host.hasSwapped(overview.plan())).toList();
+    long kept = Math.max(point().revision(), journals.revisionToStore());
     NavigableMap<Long, String> byRevision = new TreeMap<>();
     running.forEach(status -> byRevision.put(status.revision(), status.endpoint()));
-    hosts.forEach(host -> byRevision.put(host.steps().storedRevision(), host.name()));
+    hosts.forEach(host -> byRevision.put(host.steps().revisionAbove(kept), host.name()));
     // A cluster that an earlier run has made of the same point has no writes at its first revision.
     surveyor.hosts().journals().stream()
         .map(Journal::plan)
         .filter(earlier -> earlier.point().isSameAs(point()))
         .forEach(earlier -> byRevision.remove(earlier.newRevision()));
-    long kept = Math.max(point().revision(), journals.revisionToStore());
     Map.Entry<Long, String> newest = byRevision.lastEntry();
     if (newest != null && newest.getKey() > kept) {
       long ahead = newest.getKey() - kept;

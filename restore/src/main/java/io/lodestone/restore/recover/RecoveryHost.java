@@ -287,6 +287,9 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
    */
   long storedRevision();
 
+  /** The revision that the member has with its log; 0 unless that is above {@code known}. */
+  long revisionAbove(long known);
+
   /** The state of authentication in the data that {@link #inspect} describes, if it is readable. */
   Optional<AuthState> storedAuth(Optional<RecoveryPlan> before) throws IOException;
 

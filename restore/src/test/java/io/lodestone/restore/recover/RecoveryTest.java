@@ -52,6 +52,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -883,6 +884,18 @@ final class RecoveryTest {
 
     run(withDefaults().at(RecoveryTarget.of(2), "2"));
     awaitKeys("early");
+  }
+
+  @Test
+  void refusesToDropWriteThatOnlyTheLogHas() throws Exception {
+    systemctl("stop");
+    // This is the database from before the last write, as after a kill before etcd's next commit.
+    byte[] snapshot = Files.readAllBytes(folder.resolve("snapshot.db"));
+    Files.write(
+        machine.resolve("/var/lib/etcd/member/snap/db"),
+        Arrays.copyOf(snapshot, snapshot.length - 32));
+
+    assertRefusesToDrop("1 revision", withDefaults());
   }
 
   @Test
