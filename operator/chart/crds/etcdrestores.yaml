@@ -169,6 +169,13 @@ spec:
                   users and roles, and then start it. Without volumes.replace, it
                   must be scaled to 0, and its claims must be deleted or empty.
                 properties:
+                  accept:
+                    description: Harms to go on despite. With lost-writes, ifLost
+                      also replaces a member that is ahead of the backup's newest
+                      point.
+                    items:
+                      type: string
+                    type: array
                   bumpRevision:
                     default: true
                     description: Continue a million revisions above the backup's last

@@ -3,6 +3,8 @@ package io.lodestone.operator;
 import static io.lodestone.operator.ControlPlane.eventually;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
@@ -137,6 +139,14 @@ final class LocalStatefulSet implements AutoCloseable {
               + "-"
               + ordinal
               + " --subresource=status -p {\"status\":{\"containerStatuses\":[{\"name\":\"etcd\",\"ready\":true}]}}");
+    }
+  }
+
+  /** Stops the second member, so that the first one goes on without a quorum. */
+  void loseQuorum() {
+    members.remove(1).close();
+    try (EtcdConnection first = EtcdConnection.open(ClientOptions.of("127.0.1.10:" + clientPort))) {
+      eventually().until(() -> first.status(first.endpoints().get(0)).getLeader() == 0);
     }
   }
 

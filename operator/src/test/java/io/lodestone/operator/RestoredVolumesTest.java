@@ -18,6 +18,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.operator.access.ManagerMarks;
 import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.client.SubmittedRestore;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.ConditionException;
@@ -379,6 +380,58 @@ final class RestoredVolumesTest {
   }
 
   @Test
+  void dropsWritesOfMemberThatIsAheadOnlyIfAccepted() throws Exception {
+    String restore = "cluster: ahead, backup: source, volumes: {members: 2, replace: ifLost";
+    try (LocalStatefulSet set = new LocalStatefulSet(cluster, folder, "ahead")) {
+      // A login needs a quorum, so with one the running member could not be asked.
+      cluster.kubectl("set env statefulset/ahead ETCD_ROOT_PASSWORD-");
+      set.start();
+      for (int i = 0; i < point + 5; i++) {
+        set.etcdctl("put order paid");
+      }
+      set.loseQuorum();
+
+      declare("EtcdRestore", "ahead", restore + "}");
+      assertThat(awaitReason("ahead", "MemberIsAhead")).contains("ahead-0", "lost-writes");
+      assertThat(replicas("ahead")).isEqualTo(2);
+
+      // Only its volume shows that a stopped member is ahead.
+      set.stop();
+      declare("EtcdRestore", "stopped", restore + "}");
+      LocalWorker worker = startWorker("stopped", "ahead", 0);
+      assertThat(awaitReason("stopped", "MemberIsAhead")).contains("scaled to 0");
+      worker.awaitEnd();
+      try (EtcdDatabase old = EtcdDatabase.open(set.volume(0).resolve("data/member/snap/db"))) {
+        assertThat(old.revision()).isEqualTo(point + 6);
+      }
+
+      declare("EtcdRestore", "accepted", restore + ", accept: [lost-writes]}");
+      for (LocalWorker accepted :
+          List.of(startWorker("accepted", "ahead", 0), startWorker("accepted", "ahead", 1))) {
+        accepted.awaitEnd();
+      }
+      eventually().until(() -> status("accepted").phase == RestorePhase.STARTING);
+    }
+  }
+
+  @Test
+  void findsThatOriginalOfCopyIsStillBackedUp() throws Exception {
+    declareMembers("copy");
+    String repository = get(BackupResource.class, "source").getSpec().repository().address();
+
+    declare(
+        "EtcdRestore",
+        "copy",
+        "cluster: copy, planOnly: true, volumes: {members: 2, replace: always},"
+            + " repository: {credentialsSecret: backups, address: '"
+            + repository
+            + "'}");
+
+    awaitReason("copy", "OriginalIsBackedUp");
+    assertThat(SubmittedRestore.isCopy(get(RestoreResource.class, "copy"))).isTrue();
+  }
+
+  @Test
   void createsAndFillsLostWalClaims() throws Exception {
     try (LocalStatefulSet set =
         new LocalStatefulSet(cluster, folder, "fresh", "--wal-dir=/volume-wal/log")) {
@@ -602,6 +655,10 @@ final class RestoredVolumesTest {
   }
 
   private LocalWorker startWorker(String name, int ordinal) throws Exception {
+    return startWorker(name, name, ordinal);
+  }
+
+  private LocalWorker startWorker(String name, String set, int ordinal) throws Exception {
     eventually().until(() -> object(Job.class, name + "-restore-1").get() != null);
     String job = name + "-restore-" + ordinal;
     LocalWorker worker =
@@ -610,7 +667,7 @@ final class RestoredVolumesTest {
             NAMESPACE,
             job,
             folder.resolve("secrets"),
-            dataDir(name, ordinal).getParent());
+            dataDir(set, ordinal).getParent());
     workers.add(worker);
     return worker;
   }

@@ -3,6 +3,8 @@ package io.lodestone.operator.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
@@ -43,7 +45,7 @@ public final class StatefulSetRestore {
 
   /** How the members' data are replaced. */
   public record Volumes(
-      boolean replaceRunning, boolean dropLeasedKeys, boolean resetRootPassword) {}
+      boolean replaceRunning, boolean dropLeasedKeys, boolean resetRootPassword, Consent consent) {}
 
   private StatefulSetRestore(
       StatefulSetClient client, Source source, Optional<BackupResource> backup) {
@@ -194,6 +196,12 @@ public final class StatefulSetRestore {
         .put("bumpRevision", true)
         .put("dropLeasedKeys", options.dropLeasedKeys())
         .put("resetRootPassword", options.resetRootPassword());
+    if (options.consent().covers(Harm.Kind.LOST_WRITES)) {
+      Manifests.spec(manifest)
+          .withObjectProperty("volumes")
+          .putArray("accept")
+          .add(Harm.Kind.LOST_WRITES.label());
+    }
     return manifest;
   }
 

@@ -1,7 +1,9 @@
 package io.lodestone.operator.client;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.operator.crd.Assessment;
@@ -87,7 +89,24 @@ public final class SubmittedRestore {
     if (isRefused(restore) && !restore.getSpec().planOnly()) {
       withdraw(restore);
     }
+    Consent.NONE.require(harms(restore));
     throw failure(restore);
+  }
+
+  private static List<Harm> harms(RestoreResource ended) {
+    return Conditions.reason(ended).equals(EtcdRestoreStatus.MEMBER_IS_AHEAD)
+        ? List.of(
+            new Harm(
+                Harm.Kind.LOST_WRITES,
+                Conditions.remark(Conditions.message(ended)).text(),
+                "to keep those writes, bring a quorum back, or copy that member's data first"))
+        : List.of();
+  }
+
+  /** Whether the restore has found that the backup's own cluster still runs elsewhere. */
+  public static boolean isCopy(RestoreResource restore) {
+    return Conditions.unmet(restore).stream()
+        .anyMatch(condition -> condition.getType().equals(EtcdRestoreStatus.ORIGINAL_IS_GONE));
   }
 
   /** A refused restore would otherwise run by itself on the day that the cause goes away. */

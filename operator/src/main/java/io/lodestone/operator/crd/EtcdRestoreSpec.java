@@ -1,6 +1,7 @@
 package io.lodestone.operator.crd;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
@@ -141,7 +142,35 @@ public record EtcdRestoreSpec(
               "Give root the password that the pods, or else the EtcdCluster, have now, instead of"
                   + " the one in the backup. For a release that was installed again.")
           @Default("false")
-          boolean resetRootPassword) {
+          boolean resetRootPassword,
+      @JsonPropertyDescription(
+              "Harms to go on despite. With lost-writes, ifLost also replaces a member that is"
+                  + " ahead of the backup's newest point.")
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          List<String> accept) {
+    public IntoVolumes(
+        int members,
+        DataFormat format,
+        Optional<String> dataDir,
+        Optional<String> initialClusterToken,
+        boolean bumpRevision,
+        Optional<Long> runAsUser,
+        Optional<ReplacePolicy> replace,
+        boolean dropLeasedKeys,
+        boolean resetRootPassword) {
+      this(
+          members,
+          format,
+          dataDir,
+          initialClusterToken,
+          bumpRevision,
+          runAsUser,
+          replace,
+          dropLeasedKeys,
+          resetRootPassword,
+          List.of());
+    }
+
     public IntoVolumes(
         int members,
         DataFormat format,

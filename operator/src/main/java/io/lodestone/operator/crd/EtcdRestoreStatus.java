@@ -12,6 +12,12 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   /** The reason with which a restore waits until planOnly is unset. */
   public static final String PLANNED = "Planned";
 
+  /** The reason of a restore that has refused to drop a member's later writes. */
+  public static final String MEMBER_IS_AHEAD = "MemberIsAhead";
+
+  /** The condition that is false while the backup's own cluster still runs elsewhere. */
+  public static final String ORIGINAL_IS_GONE = "OriginalIsGone";
+
   @JsonPropertyDescription(
       "Pending until the point is found and the target can be written, then Restoring;"
           + " Starting while members start on restored volumes; Completed. Failed if the"

@@ -1,5 +1,6 @@
 package io.lodestone.operator.restore;
 
+import com.google.common.collect.Maps;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.lodestone.api.LodestoneException;
@@ -9,7 +10,6 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.crd.ConditionException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,18 +21,20 @@ import java.util.stream.Collectors;
  * What the members of a StatefulSet say about their quorum. Immutable.
  *
  * @param revision the newest among members that know a leader; empty if none does
+ * @param revisions those of the members that answered, by their ordinals
  * @param silent why members did not answer, by their ordinals
  */
-record QuorumCheck(Optional<Long> revision, Map<Integer, String> silent) {
+record QuorumCheck(
+    Optional<Long> revision, Map<Integer, Long> revisions, Map<Integer, String> silent) {
 
   /** Asks every member. Fails if one refuses the question, as for a wrong password. */
   static QuorumCheck of(ClientOptions options) {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      List<StatusResponse> answers = new ArrayList<>();
+      Map<Integer, StatusResponse> answers = new TreeMap<>();
       Map<Integer, String> silent = new TreeMap<>();
       for (int ordinal = 0; ordinal < cluster.endpoints().size(); ordinal++) {
         try {
-          answers.add(cluster.status(cluster.endpoints().get(ordinal)));
+          answers.put(ordinal, cluster.status(cluster.endpoints().get(ordinal)));
         } catch (LodestoneException e) {
           if (!UnavailableException.isAbsence(e)) {
             throw e;
@@ -41,10 +43,11 @@ record QuorumCheck(Optional<Long> revision, Map<Integer, String> silent) {
         }
       }
       return new QuorumCheck(
-          answers.stream()
+          answers.values().stream()
               .filter(status -> status.getLeader() != 0)
               .map(status -> status.getHeader().getRevision())
               .max(Long::compare),
+          Map.copyOf(Maps.transformValues(answers, status -> status.getHeader().getRevision())),
           silent);
     }
   }

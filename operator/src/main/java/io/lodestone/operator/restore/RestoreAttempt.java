@@ -29,6 +29,7 @@ import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
+import io.lodestone.restore.member.AppliedRevision;
 import io.lodestone.restore.recover.DataReplacement;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.revisions.files.DurableFiles;
@@ -74,7 +75,7 @@ final class RestoreAttempt {
 
   void run(RestoreTask task) throws IOException, InterruptedException {
     if (task.volume().isPresent()) {
-      intoVolume(task.volume().get());
+      intoVolume(task.volume().get(), task.point().revision());
       return;
     }
     ClientOptions options = task.cluster().orElseThrow().toCluster(mounts.secrets());
@@ -117,10 +118,10 @@ final class RestoreAttempt {
                 .revision());
   }
 
-  private void intoVolume(RestoreTask.MemberVolume volume)
+  private void intoVolume(RestoreTask.MemberVolume volume, long point)
       throws IOException, InterruptedException {
     if (volume.replacement().isPresent()) {
-      replace(volume, volume.replacement().get());
+      replace(volume, volume.replacement().get(), point);
       return;
     }
     RestoreTarget target =
@@ -147,7 +148,8 @@ final class RestoreAttempt {
     progress.revision = progress.hash.map(EtcdRestoreStatus.ExpectedHash::revision);
   }
 
-  private void replace(RestoreTask.MemberVolume volume, RestoreTask.Replacement replacement)
+  private void replace(
+      RestoreTask.MemberVolume volume, RestoreTask.Replacement replacement, long point)
       throws IOException, InterruptedException {
     Path dataDir = mounts.dataDirectory(volume);
     DataReplacement data = replacement(volume, replacement.name());
@@ -164,6 +166,7 @@ final class RestoreAttempt {
     gate.requireNotRevoked();
     data.stage(
         (staged, wal) -> {
+          progress.oldRevision = oldRevision(volume, point);
           write(target(volume, staged, wal), rows);
           writeMarkers(volume, staged);
           try {
@@ -178,6 +181,13 @@ final class RestoreAttempt {
         });
     data.install();
     progress.revision = progress.hash.map(EtcdRestoreStatus.ExpectedHash::revision);
+  }
+
+  /** A member that does not run cannot tell the operator that it is ahead of the point. */
+  private Optional<Long> oldRevision(RestoreTask.MemberVolume volume, long point) {
+    Path data = mounts.dataDirectory(volume);
+    Path wal = walDir(volume).map(mounts::resolve).orElse(data.resolve("member/wal"));
+    return new AppliedRevision(data, wal, work).above(point).stream().boxed().findAny();
   }
 
   private DataReplacement replacement(RestoreTask.MemberVolume volume, String name) {

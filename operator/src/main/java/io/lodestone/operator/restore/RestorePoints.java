@@ -2,35 +2,50 @@ package io.lodestone.operator.restore;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.operator.crd.RestoreResource;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.PointNotFoundException;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.recover.BackupWatch;
 import io.lodestone.settings.Times;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Finds the lineage and the revision that a restore means, by the rule of the repository. */
 record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestoreSpec spec) {
-  /** A point, and what a person should know about its choice. */
-  record Found(RestorePoint point, List<String> warnings, Optional<HolderReport> holders) {
+  /**
+   * A point, and what a person should know about its choice.
+   *
+   * @param original whether the backup's own cluster is gone, if that was watched
+   */
+  record Found(
+      RestorePoint point,
+      List<String> warnings,
+      Optional<HolderReport> holders,
+      Optional<Assessment> original) {
     Found {
       warnings = List.copyOf(warnings);
     }
@@ -96,7 +111,36 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
             bump,
             Optional.of(time)),
         warnings,
-        holders(source, found));
+        holders(source, found),
+        Optional.empty());
+  }
+
+  /** The same, and watches whether an agent still confirms the backup's cluster. */
+  Found findAndWatch(RepositorySettings settings) throws IOException, InterruptedException {
+    Found found = find(settings);
+    Lineage source = Lineage.parse(found.point().lineage()).orElseThrow();
+    boolean lives;
+    try (ObjectStore store = settings.open()) {
+      Repository repository = Repository.open(store, settings.cipher());
+      BackupWatch watch = new BackupWatch(Scheduler.system(), () -> newestEnd(repository, source));
+      lives = watch.isConfirmed(() -> {});
+    }
+    Assessment original =
+        lives
+            ? Assessment.no(
+                "OriginalIsBackedUp",
+                "the original cluster is still being backed up, so this one is a copy, and must not be backed up to the same repository")
+            : Assessment.yes("NoAgentFound", "no agent confirms the original cluster");
+    return new Found(found.point(), found.warnings(), found.holders(), Optional.of(original));
+  }
+
+  private static Optional<LogTail> newestEnd(Repository repository, Lineage source)
+      throws IOException {
+    List<LogTail> ends = new ArrayList<>();
+    for (Lineage inUse : repository.successions().inUse(source)) {
+      repository.tail(inUse).ifPresent(ends::add);
+    }
+    return ends.stream().max(Comparator.comparing(LogTail::at));
   }
 
   /** A plan has no Job that could compare the holders. */

@@ -36,6 +36,9 @@ final class RestoreProgress {
   /** Whether the restored data are in the volume, beside the old data that they will replace. */
   @JsonProperty boolean staged;
 
+  /** The revision of those old data, if it is above the point's. */
+  @JsonProperty Optional<Long> oldRevision = Optional.empty();
+
   /** Where the old data go, relative to the data directory. */
   @JsonProperty Optional<String> oldData = Optional.empty();
 

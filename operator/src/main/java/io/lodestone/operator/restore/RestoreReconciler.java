@@ -25,9 +25,13 @@ import io.lodestone.operator.repair.RepairUpdater;
 import io.lodestone.restore.keys.KeySelection;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
@@ -152,6 +156,11 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
         return AT_ONCE;
       }
       check.requireConclusive(pods, pods.pods(operator.client()));
+      Optional<MemberAhead> ahead = MemberAhead.among(check.revisions(), volumes);
+      if (ahead.isPresent()) {
+        ahead.get().refuse(resource);
+        return AT_ONCE;
+      }
     }
     if (resource.getSpec().planOnly()) {
       resource.setReady(
@@ -173,9 +182,13 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     AccessSettings access = repository(resource);
     RepositorySettings repository =
         access.toRepository(operator.references(resource).secrets().root());
+    boolean mayBeCopy = mayBeCopy(resource);
     var reply =
         points.latest(
-            resource, List.of(access, wanted), point -> ENDED, () -> wanted.find(repository));
+            resource,
+            List.of(access, wanted),
+            point -> ENDED,
+            () -> mayBeCopy ? wanted.findAndWatch(repository) : wanted.find(repository));
     resource.setReady(
         reply
             .failure()
@@ -190,7 +203,25 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     resource.getStatus().point = Optional.of(found.point());
     resource.getStatus().dryRun = Optional.of(true).filter(any -> resource.getSpec().planOnly());
     found.holders().ifPresent(holders -> holders.showIn(resource));
+    found
+        .original()
+        .ifPresent(original -> resource.setCondition(EtcdRestoreStatus.ORIGINAL_IS_GONE, original));
     return AT_ONCE;
+  }
+
+  /** Whether volumes are restored for a cluster that has no backup of its own yet. */
+  private boolean mayBeCopy(RestoreResource resource) {
+    EtcdRestoreSpec spec = resource.getSpec();
+    return spec.volumes().isPresent()
+        && spec.repository().isPresent()
+        && operator
+            .client()
+            .resources(BackupResource.class)
+            .inNamespace(resource.namespace())
+            .list()
+            .getItems()
+            .stream()
+            .noneMatch(backup -> backup.getSpec().cluster().equals(spec.cluster()));
   }
 
   private static boolean isDryRun(RestoreResource resource) {
@@ -238,9 +269,25 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       stop.giveUp(reports);
       return AT_ONCE;
     }
+    Optional<MemberAhead> ahead =
+        MemberAhead.among(oldRevisions(byOrdinal.keySet(), reports), volumes);
+    if (ahead.isPresent() && resource.getStatus().swapGeneration.isEmpty()) {
+      ahead.get().refuse(resource);
+      return AT_ONCE;
+    }
     volumes.ensure(byOrdinal, repository(resource), stop);
     Duration pause = follow(resource, jobs);
     return stop.permitSwap(reports) ? AT_ONCE : pause;
+  }
+
+  private static Map<Integer, Long> oldRevisions(
+      Collection<Integer> ordinals, List<RestoreProgress> reports) {
+    Map<Integer, Long> revisions = new HashMap<>();
+    Iterator<RestoreProgress> each = reports.iterator();
+    for (int ordinal : ordinals) {
+      each.next().oldRevision.ifPresent(revision -> revisions.put(ordinal, revision));
+    }
+    return revisions;
   }
 
   private static List<RestoreProgress> reports(List<WorkerJob> jobs) {

@@ -1,5 +1,6 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.api.Consent;
 import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.restore.LeaseHolderReport;
@@ -38,8 +39,9 @@ final class PointOptions {
     return PointInTime.target(at);
   }
 
-  StatefulSetRestore.Volumes volumes(boolean resetRootPassword) {
-    return new StatefulSetRestore.Volumes(replaceRunning, dropLeasedKeys, resetRootPassword);
+  StatefulSetRestore.Volumes volumes(boolean resetRootPassword, Consent consent) {
+    return new StatefulSetRestore.Volumes(
+        replaceRunning, dropLeasedKeys, resetRootPassword, consent);
   }
 
   void applyTo(Recovery recovery) {

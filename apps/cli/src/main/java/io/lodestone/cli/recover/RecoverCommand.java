@@ -224,7 +224,7 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
                     source.repositoryRequest().address(), source.keyset().address()),
                 source.lineage(),
                 point.target()),
-            point.volumes(resetRootPassword),
+            point.volumes(resetRootPassword, accept.consent()),
             machines,
             output,
             command.commandLine().getErr());

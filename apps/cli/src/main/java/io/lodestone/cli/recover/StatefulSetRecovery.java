@@ -1,5 +1,6 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.api.Harm;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Shortfall;
 import io.lodestone.cli.option.StatefulSetOption;
@@ -53,7 +54,11 @@ record StatefulSetRecovery(
     return outcome.finish(err);
   }
 
-  private static List<Shortfall> shortfalls(
+  private boolean isCopy(RestoreResource restore) {
+    return SubmittedRestore.isCopy(restore) && !volumes.consent().covers(Harm.Kind.BACKUP_TAKEOVER);
+  }
+
+  private List<Shortfall> shortfalls(
       StatefulSetClient client, EtcdRestoreStatus status, Backup backup) {
     List<Shortfall> shortfalls = new ArrayList<>();
     if (!status.hashKvEqual.orElse(false)) {
@@ -68,6 +73,15 @@ record StatefulSetRecovery(
           new Shortfall(
               "the cluster is back, but it is NOT BACKED UP yet",
               "see lodestone status --statefulset " + client.name()));
+    }
+    if (backup == Backup.NO_AGENT && machines.startsAgent()) {
+      shortfalls.add(
+          new Shortfall(
+              "the original cluster is still being backed up, so this one is a copy: it is NOT BACKED UP, and the original's backup stays as it is",
+              "if this cluster is to replace the original, stop that one, and run lodestone init --statefulset "
+                  + client.name()
+                  + " with the same repository and keyset",
+              RecoveryRemedy.DECLARE_COPY));
     }
     return shortfalls;
   }
@@ -96,9 +110,8 @@ record StatefulSetRecovery(
     if (volumes.resetRootPassword()) {
       target.say("  login       root gets the password of this release");
     }
-    if (!restore.hasBackup() && machines.startsAgent()) {
-      target.say(
-          "  back up     to the same repository afterwards; for a copy of a running cluster, pass --no-agent");
+    if (!restore.hasBackup() && machines.startsAgent() && !isCopy(plan)) {
+      target.say("  back up     to the same repository afterwards");
     }
     SubmittedRestore.warnings(plan).forEach(warning -> target.say("warning: " + warning));
   }
@@ -106,7 +119,7 @@ record StatefulSetRecovery(
   private Backup resumeBackup(
       StatefulSetClient client, StatefulSetRestore restore, RestoreResource done)
       throws InterruptedException {
-    if (!restore.hasBackup() && !machines.startsAgent()) {
+    if (!restore.hasBackup() && (!machines.startsAgent() || isCopy(done))) {
       return Backup.NO_AGENT;
     }
     boolean resumed = restore.resumeBackup(done);
