@@ -104,6 +104,7 @@ final class MachineFiles {
         addNamed(Path.of(named.path()), found.folders());
       }
     }
+    wanted.addAll(found.runtimeFiles());
     used =
         new UsedFilesNote(
             wanted.stream().filter(path -> !InstallationRecord.includes(path)).toList(),

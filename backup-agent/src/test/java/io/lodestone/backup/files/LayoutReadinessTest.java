@@ -396,6 +396,32 @@ final class LayoutReadinessTest {
     assertThat(judge(keep()).gaps()).singleElement().asString().contains("data.conf");
   }
 
+  @Test
+  void isNotReadyWithDropInBelowRunEvenIfItIsKept() throws Exception {
+    String dropIn = "/run/systemd/system/etcd.service.d/20-boot.conf";
+    write(UNITS + "etcd.service", "[Service]\nExecStart=/usr/bin/etcd --name=cp1\n");
+    write(dropIn, "[Service]\nEnvironment=ETCD_DATA_DIR=/disk\n");
+
+    assertThat(judge(keep()).gaps()).singleElement().asString().contains(dropIn, "reboot");
+
+    select(dropIn);
+    assertThat(judge(keep()).gaps()).singleElement().asString().contains(dropIn, "reboot");
+  }
+
+  @Test
+  void isNotReadyWithEnvironmentFileBelowRunUnlessUnitWritesIt() throws Exception {
+    need(
+        UNITS + "etcd.service",
+        "[Service]\nEnvironmentFile=-/run/etcd.env\nExecStart=/usr/bin/etcd --name=cp1\n");
+    write("/run/etcd.env", "ETCD_DATA_DIR=/disk\n");
+
+    assertThat(judge(keep()).gaps()).singleElement().asString().contains("/run/etcd.env");
+
+    need(UNITS + "etcd.service.d/env.conf", "[Service]\nExecStartPre=/opt/write-env\n");
+    need("/opt/write-env", "#!/bin/sh\necho ETCD_DATA_DIR=/disk >/run/etcd.env\n");
+    assertEachFileIsNeeded();
+  }
+
   private void assertEachFileIsNeeded() throws Exception {
     List<KeptFile> kept = keep();
     assertThat(FileSetNotes.without(kept))

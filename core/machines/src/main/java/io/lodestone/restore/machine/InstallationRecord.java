@@ -8,6 +8,7 @@ import io.lodestone.restore.machine.docker.DockerService;
 import io.lodestone.restore.machine.etcd.EtcdLaunch;
 import io.lodestone.restore.machine.etcd.EtcdProcess;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
+import io.lodestone.restore.machine.systemd.UnitComparison;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,14 +81,15 @@ public record InstallationRecord(
     RootFiles.createOpenDirectories(machine.resolve("/var/lib"));
     RootFiles.createDirectories(machine.resolve(FOLDER));
     Installation installation = member.installation();
-    EtcdLaunch launch = member.launch();
+    Optional<UnitComparison> mismatch = UnitComparison.mismatchOf(machine, member);
+    EtcdLaunch launch = mismatch.map(UnitComparison::seen).orElse(member.launch());
     InstallationRecord present =
         new InstallationRecord(
             member.name(),
             installation.kind(),
             machine.hostName(),
             clusterId,
-            member.observed(),
+            member.observed() || mismatch.isPresent(),
             installation.dataDirectory(),
             installation.walDirectory(),
             launch.command(),

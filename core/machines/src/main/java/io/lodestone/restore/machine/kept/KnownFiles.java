@@ -14,6 +14,7 @@ import io.lodestone.restore.machine.kubeadm.ApiServer;
 import io.lodestone.restore.machine.kubeadm.ControlPlanePlatform;
 import io.lodestone.restore.machine.os.SmallFolders;
 import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.systemd.RuntimeFiles;
 import io.lodestone.restore.machine.systemd.SystemdService;
 import io.lodestone.restore.machine.systemd.UnitNeeds;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -37,6 +39,7 @@ public final class KnownFiles {
   private final Set<Path> ofMembers = new HashSet<>();
   private final List<Path> ofOthers = new ArrayList<>();
   private final List<Path> directories = new ArrayList<>();
+  private final List<String> runtimeFiles = new ArrayList<>();
   private final SmallFolders folders;
   private final boolean hasMember;
 
@@ -56,6 +59,10 @@ public final class KnownFiles {
     }
     for (MemberDescription member : members.own()) {
       member.files().forEach(file -> ofMembers.add(Path.of(file)));
+      Optional<String> unit = StartCheck.unitOf(member.installation());
+      if (unit.isPresent()) {
+        runtimeFiles.addAll(RuntimeFiles.of(machine, unit.get()));
+      }
       for (Service service : member.installation().services()) {
         if (service instanceof SystemdService own) {
           UnitNeeds.files(machine, own.unit())
@@ -94,6 +101,11 @@ public final class KnownFiles {
   /** The existing files and directories. A directory may have files of another cluster. */
   public List<Path> paths() {
     return List.copyOf(paths);
+  }
+
+  /** The {@link RuntimeFiles} of the members, which are used but not kept. */
+  public List<String> runtimeFiles() {
+    return List.copyOf(runtimeFiles);
   }
 
   /** The directories that are needed whatever is in them. Some may not exist. */

@@ -5,6 +5,7 @@ import io.lodestone.repository.files.UsedFilesNote;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.systemd.RuntimeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +86,15 @@ public record NeededFiles(Machine machine, List<KeptFile> kept, List<String> ofM
     List<String> lacking = new ArrayList<>(lacking(all()));
     List<String> ofAgent = lackedByAgent();
     lacking.removeAll(ofAgent);
+    List<String> belowRun = belowRun(lacking);
+    lacking.removeAll(belowRun);
+    if (!belowRun.isEmpty()) {
+      found.add(
+          new Shortfall(
+              host + " uses files below /run, which are gone after a reboot: " + listed(belowRun),
+              "move them below /etc, and restart etcd",
+              "see to it that each boot writes them, or move them below /etc"));
+    }
     if (!lacking.isEmpty()) {
       found.add(
           new Shortfall(
@@ -115,6 +125,14 @@ public record NeededFiles(Machine machine, List<KeptFile> kept, List<String> ofM
               "set it up again afterwards"));
     }
     return found;
+  }
+
+  /** Settings count even if they are kept, since etcd would lose them at the next reboot. */
+  private List<String> belowRun(List<String> lacking) {
+    return all().stream()
+        .filter(path -> RuntimeFiles.includes(path) && Files.notExists(machine.resolve(path)))
+        .filter(path -> lacking.contains(path) || FileReferences.isSettings(path))
+        .toList();
   }
 
   private static String listed(List<String> paths) {

@@ -2,13 +2,17 @@ package io.lodestone.restore.machine.kept;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.files.UsedFilesNote;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartProblem;
+import io.lodestone.restore.machine.docker.DockerService;
 import io.lodestone.restore.machine.etcd.EtcdProgram;
+import io.lodestone.restore.machine.systemd.RuntimeFiles;
 import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.machine.systemd.UnitComparison;
 import io.lodestone.restore.machine.systemd.UnitFile;
 import io.lodestone.restore.machine.systemd.UnitNeeds;
 import java.io.IOException;
@@ -47,7 +51,7 @@ public record StartCheck(
         kept);
   }
 
-  public List<StartProblem> settingsProblems() throws IOException {
+  public List<StartProblem> settingsProblems() throws IOException, InterruptedException {
     List<StartProblem> problems =
         new ArrayList<>(installation.platform().problems(preview, installation, kept));
     if (member.isPresent() && member.get().forcesNewCluster()) {
@@ -58,7 +62,29 @@ public record StartCheck(
                   + " have force-new-cluster, so it would start a cluster of its own",
               removalHint(member.get())));
     }
+    // The lack of a file below /run explains a mismatch, and is reported by its name.
+    if (member.isPresent() && lackOfRuntimeFiles().isEmpty()) {
+      UnitComparison.mismatchOf(preview, member.get())
+          .ifPresent(mismatch -> problems.add(mismatch.toProblem(preview.hostName())));
+    }
     return problems;
+  }
+
+  private Optional<StartProblem> lackOfRuntimeFiles() throws IOException {
+    Optional<String> unit = unitOf(installation);
+    List<String> notKept = new ArrayList<>(UsedFilesNote.in(kept, UsedFilesNote.PATH).files());
+    kept.forEach(file -> notKept.remove(file.path()));
+    return unit.isEmpty() ? Optional.empty() : RuntimeFiles.lackOf(preview, unit.get(), notKept);
+  }
+
+  /** Returns the unit that runs the member, or its container. */
+  static Optional<String> unitOf(Installation installation) {
+    if (installation.member() instanceof DockerService service) {
+      return service.container().unit();
+    }
+    return installation.member() instanceof SystemdService service
+        ? Optional.of(service.unit())
+        : Optional.empty();
   }
 
   private String removalHint(MemberDescription described) throws IOException {
@@ -120,8 +146,9 @@ public record StartCheck(
   }
 
   /** Returns what keeps the member from starting on this very machine. */
-  public List<StartProblem> problems() throws IOException {
+  public List<StartProblem> problems() throws IOException, InterruptedException {
     List<StartProblem> problems = settingsProblems();
+    lackOfRuntimeFiles().ifPresent(problems::add);
     String host = preview.hostName();
     for (String program : programs()) {
       if (!isInstalled(program)) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -111,13 +112,19 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
    */
   boolean needsObservation() throws IOException, InterruptedException {
     List<MemberDescription> members = new InstallationFinder(machine).all();
-    if (members.stream().noneMatch(MemberDescription::observed)) {
+    List<MemberDescription> observed = new ArrayList<>();
+    for (MemberDescription member : members) {
+      if (member.observed() || UnitComparison.mismatchOf(machine, member).isPresent()) {
+        observed.add(member);
+      }
+    }
+    if (observed.isEmpty()) {
       return false;
     }
     return AgentSettings.read(settings).clusters().stream()
         .map(AgentSettings.Cluster::endpoints)
         .map(urls -> members.stream().filter(member -> member.hasAnyUrl(urls)).toList())
-        .anyMatch(own -> own.isEmpty() || own.stream().anyMatch(MemberDescription::observed));
+        .anyMatch(own -> own.isEmpty() || own.stream().anyMatch(observed::contains));
   }
 
   private static String sandboxText() throws IOException {

@@ -31,6 +31,11 @@ public final class StartFiles {
    * Returns its unit files, environment files and scripts, and what those scripts run or source.
    */
   public static List<String> of(Machine machine, UnitFile unit) throws IOException {
+    return named(machine, unit).stream().filter(path -> isLasting(machine, path)).toList();
+  }
+
+  /** The same, with those that do not exist or do not last. */
+  static Set<String> named(Machine machine, UnitFile unit) throws IOException {
     Set<String> files = new TreeSet<>(unit.files());
     files.removeIf(path -> path.endsWith(RepairUnit.DROP_IN));
     files.addAll(unit.environmentFiles());
@@ -42,7 +47,7 @@ public final class StartFiles {
     if (!unit.launch().runsEtcd()) {
       addNamed(machine, String.join(" ", unit.command()), files);
     }
-    return files.stream().filter(path -> isLasting(machine, path)).toList();
+    return files;
   }
 
   public static boolean runsScript(Machine machine, UnitFile unit) throws IOException {

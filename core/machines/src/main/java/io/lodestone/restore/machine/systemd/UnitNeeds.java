@@ -23,19 +23,34 @@ public final class UnitNeeds {
   /** Returns its other commands' scripts, its credentials, and the local services it requires. */
   public static List<String> files(Machine machine, String unit) throws IOException {
     Set<String> files = ownFiles(machine, unit);
+    for (UnitFile required : requiredServices(machine, unit)) {
+      files.addAll(StartFiles.of(machine, required));
+      files.addAll(ownFiles(machine, required.name()));
+    }
+    return files.stream().filter(path -> StartFiles.isLasting(machine, path)).toList();
+  }
+
+  private static List<UnitFile> requiredServices(Machine machine, String unit) throws IOException {
+    List<UnitFile> services = new ArrayList<>();
     for (String line : options(machine, unit, "Requires", "Requisite", "BindsTo")) {
       for (String name : line.split("\\s+", -1)) {
-        Optional<UnitFile> required =
-            name.endsWith(".service") && !CONTAINER_RUNTIME.matcher(name).matches()
-                ? UnitFile.read(machine, name)
-                : Optional.empty();
-        if (required.filter(one -> one.files().get(0).startsWith(RepairUnit.FOLDER)).isPresent()) {
-          files.addAll(StartFiles.of(machine, required.get()));
-          files.addAll(ownFiles(machine, name));
+        if (name.endsWith(".service") && !CONTAINER_RUNTIME.matcher(name).matches()) {
+          UnitFile.read(machine, name)
+              .filter(one -> one.files().get(0).startsWith(RepairUnit.FOLDER))
+              .ifPresent(services::add);
         }
       }
     }
-    return files.stream().filter(path -> StartFiles.isLasting(machine, path)).toList();
+    return services;
+  }
+
+  /** Returns its other commands, and the text of its {@link #files}. It may have secrets. */
+  static String preparationText(Machine machine, String unit) throws IOException {
+    List<String> texts = new ArrayList<>(otherCommands(machine, unit));
+    for (String path : files(machine, unit)) {
+      texts.add(machine.text(path).orElse(""));
+    }
+    return String.join("\n", texts);
   }
 
   private static Set<String> ownFiles(Machine machine, String unit) throws IOException {
