@@ -104,6 +104,14 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
         corrected, corrected.stream().allMatch(row -> row.learner() || isNamed(row)));
   }
 
+  /** Returns this list as reliable if it names all members but those that never started. */
+  public RecordedMembers withUnstarted(Set<Long> unstarted) {
+    Set<String> ids = unstarted.stream().map(Long::toHexString).collect(Collectors.toSet());
+    return new RecordedMembers(
+        members,
+        reliable || members.stream().allMatch(row -> isNamed(row) || ids.contains(row.id())));
+  }
+
   /** Returns whether another list has the same members, whatever their names and roles. */
   public boolean hasSameIds(List<MemberList.Entry> others) {
     return members.stream()
@@ -123,11 +131,12 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
                       .flatMap(member -> member.peerUrls().stream())
                       .sorted()
                       .collect(Collectors.joining(", "))
-                  + ", and etcd 3.5.1 to 3.5.19 record neither the name nor the promotion of a member that joined"
+                  + ". Either they never started, or they joined under etcd 3.5.1 to 3.5.19,"
+                  + " which record neither the name nor the promotion of such a member",
+              "list the members of the new cluster"
                   + (namedVoters().isEmpty()
                       ? ""
-                      : "; it names only " + InitialCluster.format(namedVoters())),
-              "list the members of the new cluster")
+                      : "; if those never started, it is " + InitialCluster.format(namedVoters())))
           .remediedBy(RestoreRemedy.NAME_MEMBERS);
     }
     for (MemberList.Entry member : members) {

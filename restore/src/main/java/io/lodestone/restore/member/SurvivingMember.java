@@ -5,8 +5,10 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.ItemReader;
+import io.lodestone.etcdfile.replay.UnstartedMembers;
 import io.lodestone.etcdfile.wal.MemberLog;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RestoreSource;
@@ -55,14 +57,20 @@ record SurvivingMember(DataPlace place) {
     try {
       RestoreResult result = Restore.from(member).into(RestoreTarget.snapshotFile(file)).run();
       return new RecoveryHost.Export(
-          result.revision(),
-          result.transfer().completeAt(),
-          Restore.from(RestoreSource.snapshotFile(file)).recordedMembers());
+          result.revision(), result.transfer().completeAt(), membersIn(file));
     } catch (CorruptDataException | TruncatedDataException e) {
       throw new CorruptDataException(
               String.valueOf(e.getMessage()), "recover from a backup, if you have one", e)
           .remediedBy(RecoveryRemedy.SALVAGE);
     }
+  }
+
+  /** The rows of a database do not tell why a member has no name, but the log does. */
+  private RecordedMembers membersIn(Path export) throws IOException, InterruptedException {
+    RecordedMembers rows = Restore.from(RestoreSource.snapshotFile(export)).recordedMembers();
+    return rows.reliable()
+        ? rows
+        : rows.withUnstarted(UnstartedMembers.in(MemberLog.read(place.wal())));
   }
 
   /** Returns the revision in its database; 0 if that cannot be read. */

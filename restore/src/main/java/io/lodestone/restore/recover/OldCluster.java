@@ -99,18 +99,18 @@ public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boo
         ownHaveLeader && clusters <= 1 && memberCounts <= 1);
   }
 
-  /** Returns the recorded members. If their rows may be stale, a running member completes them. */
+  /**
+   * Returns the recorded members. If their rows may be stale, a running member completes them: on
+   * every release, its list lacks only the names of members that it has not seen start.
+   */
   RecordedMembers members() {
     return recorded.reliable()
         ? recorded
         : running.stream()
             .map(PeerStatus::members)
             .filter(recorded::hasSameIds)
-            .filter(
-                live ->
-                    live.stream().noneMatch(member -> !member.learner() && member.name().isBlank()))
             .map(live -> new RecordedMembers(live, true))
-            .findFirst()
+            .max(Comparator.comparing(live -> live.namedVoters().size()))
             .orElse(recorded);
   }
 

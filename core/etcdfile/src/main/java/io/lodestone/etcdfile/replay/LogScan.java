@@ -31,6 +31,9 @@ import java.util.regex.Pattern;
  * in their final state, since the changes after it cannot report them. Confined to one thread.
  */
 final class LogScan implements EntryDispatcher.Visitor {
+  /** Where a member of etcd 3.4 or 3.5 publishes its name. */
+  static final Pattern V2_ATTRIBUTES = Pattern.compile("/0/members/([0-9a-f]{1,16})/attributes");
+
   private static final String V2_CLUSTER_VERSION = "/0/version";
 
   private final TouchedKeys touched = new TouchedKeys();
@@ -129,8 +132,6 @@ final class LogScan implements EntryDispatcher.Visitor {
 
   /** Tracks the members of a cluster while its Raft log is read. Confined to one thread. */
   private static final class ReplayedMembers {
-    private static final Pattern V2_ATTRIBUTES =
-        Pattern.compile("/0/members/([0-9a-f]{1,16})/attributes");
     private static final int HEX = 16;
 
     private final Map<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
