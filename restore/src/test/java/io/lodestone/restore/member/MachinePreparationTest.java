@@ -19,7 +19,9 @@ import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.ScriptedMachine;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -57,10 +59,9 @@ final class MachinePreparationTest {
   void installPrograms() throws IOException {
     host = new ScriptedMachine(folder.resolve("root"), "cp1", "m1");
     member = new InstalledMember(host.machine, Optional.empty(), folder);
-    for (String program : List.of("etcd", "k3s")) {
-      host.write("/usr/bin/" + program, "");
-      Verify.verify(host.machine.resolve("/usr/bin/" + program).toFile().setExecutable(true));
-    }
+    host.write("/usr/bin/k3s", "");
+    Verify.verify(host.machine.resolve("/usr/bin/k3s").toFile().setExecutable(true));
+    Files.createSymbolicLink(host.machine.resolve("/usr/bin/etcd"), EtcdRelease.of("3.5").etcd());
   }
 
   @AfterEach
@@ -128,6 +129,33 @@ final class MachinePreparationTest {
 
     assertThat(String.join("\n", problems()))
         .contains("no program /usr/bin/etcd", "needs /etc/key.pem", "no-such-user, no-such-group");
+  }
+
+  @Test
+  void refusesEtcdProgramThatIsCutOff() throws Exception {
+    keepMember();
+    Path program = host.machine.resolve("/usr/bin/etcd");
+    try (InputStream whole = Files.newInputStream(program)) {
+      Files.delete(program);
+      Files.write(program, whole.readNBytes(100_000));
+    }
+    Verify.verify(program.toFile().setExecutable(true));
+
+    survey();
+
+    assertThat(problems()).singleElement().asString().contains("/usr/bin/etcd", "does not run");
+  }
+
+  @Test
+  void refusesEtcdReleaseThatLacksFlagOfUnit() throws Exception {
+    keep(UNIT, "ExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd --socket-reuse-port");
+    survey();
+    assertThat(problems()).isEmpty();
+
+    Files.delete(host.machine.resolve("/usr/bin/etcd"));
+    Files.createSymbolicLink(host.machine.resolve("/usr/bin/etcd"), EtcdRelease.of("3.4").etcd());
+
+    assertThat(problems()).singleElement().asString().contains("etcd 3.4", "flags");
   }
 
   @Test

@@ -1,9 +1,13 @@
 package io.lodestone.restore.machine.etcd;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.machine.StartProblem;
 import io.lodestone.restore.root.RootPrograms;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +39,40 @@ public final class EtcdProgram {
     return process.waitFor() == 0 && version.find()
         ? Optional.of(version.group(1))
         : Optional.empty();
+  }
+
+  /** Returns why this program would not start with a member's flags. Runs no wrapper script. */
+  public static Optional<StartProblem> problemOf(String host, Path etcd, EtcdLaunch launch)
+      throws IOException, InterruptedException {
+    List<String> flags = launch.command().subList(1, launch.command().size());
+    try {
+      if (isScript(etcd)) {
+        return Optional.empty();
+      }
+      Optional<String> version = version(etcd, List.of());
+      if (version.isEmpty()) {
+        return Optional.of(
+            new StartProblem(
+                launch + " does not run on " + host,
+                "install the release that the cluster ran, and run the command again"));
+      }
+      // Only systemd resolves a specifier.
+      if (flags.stream().anyMatch(flag -> flag.contains("%")) || version(etcd, flags).isPresent()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new StartProblem(
+              "etcd " + version.get() + " on " + host + " does not accept the member's flags",
+              "install the release that the cluster ran, or correct the flags; 'etcd --version' with them names the wrong one"));
+    } catch (LodestoneException | AccessDeniedException e) {
+      return Optional.empty(); // It is another user's, and cannot be run or read from here.
+    }
+  }
+
+  private static boolean isScript(Path program) throws IOException {
+    try (InputStream in = Files.newInputStream(program)) {
+      return in.read() == '#' && in.read() == '!';
+    }
   }
 
   /**

@@ -132,17 +132,20 @@ public record StartCheck(
 
   /** Returns the version of the member's etcd; empty if that is in an image, or does not tell. */
   public Optional<String> etcdVersion() throws IOException, InterruptedException {
-    Optional<Path> etcd =
-        member
-            .filter(own -> own.launch().runsEtcd())
-            .flatMap(MemberDescription::program)
-            .flatMap(name -> name.startsWith("/") ? preview.find(name) : preview.program(name))
-            .filter(Files::isExecutable);
+    Optional<Path> etcd = etcdProgram();
     try {
       return etcd.isEmpty() ? Optional.empty() : EtcdProgram.version(etcd.get(), List.of());
     } catch (LodestoneException e) {
       return Optional.empty(); // It is another user's, and the machine cannot run it as that user.
     }
+  }
+
+  private Optional<Path> etcdProgram() {
+    return member
+        .filter(own -> own.launch().runsEtcd())
+        .flatMap(MemberDescription::program)
+        .flatMap(name -> name.startsWith("/") ? preview.find(name) : preview.program(name))
+        .filter(Files::isExecutable);
   }
 
   /** Returns what keeps the member from starting on this very machine. */
@@ -157,6 +160,11 @@ public record StartCheck(
                 host + " has no program " + program,
                 "install the release that the cluster ran, and run the command again"));
       }
+    }
+    Optional<Path> etcd = etcdProgram();
+    if (etcd.isPresent()) {
+      EtcdProgram.problemOf(host, etcd.get(), member.orElseThrow().launch())
+          .ifPresent(problems::add);
     }
     // A step before the start may fetch or write them.
     if (unitOption("ExecStartPre").stream().allMatch(step -> step.contains("lodestone"))) {
