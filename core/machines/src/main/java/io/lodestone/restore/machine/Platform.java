@@ -189,6 +189,13 @@ public interface Platform {
   }
 
   /**
+   * Gets the image that the member's next start needs, if the machine lacks it. Stops nothing, and
+   * fails with a hint.
+   */
+  default void fetchImage(Machine preview, Installation installation)
+      throws IOException, InterruptedException {}
+
+  /**
    * Asks the platform's own tools whether the files in a scratch root would start the member.
    * Starts nothing, and writes nothing outside that root. Finds no problem if a tool is not
    * installed.

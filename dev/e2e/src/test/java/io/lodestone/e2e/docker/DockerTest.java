@@ -177,9 +177,10 @@ final class DockerTest {
 
   private void init() throws Exception {
     host.asAdmin("sudo -E lodestone init s3://backups/prod --service --auto-repair");
+    // The lab's images are imported, which must be the only reason for a warning.
     assertThat(host.asAdmin("sudo lodestone status"))
-        .doesNotContainIgnoringCase("warning")
-        .doesNotContain("incomplete");
+        .containsOnlyOnce("warning")
+        .containsIgnoringWhitespaces("no registry is known to have the image", "incomplete");
     KeptFileRemovals.verify(host::query);
   }
 

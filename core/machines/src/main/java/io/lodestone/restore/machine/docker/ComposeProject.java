@@ -25,6 +25,8 @@ import org.jspecify.annotations.NullMarked;
  * @param services empty if Compose refuses the project
  * @param others describes the folders, volumes and builds that the other services use
  * @param emptyVariables those of etcd's service that have no value
+ * @param image the one that etcd's service names
+ * @param buildsImage whether etcd's service has a build section
  */
 @NullMarked
 record ComposeProject(
@@ -34,7 +36,9 @@ record ComposeProject(
     Optional<String> refusal,
     List<String> services,
     Set<String> others,
-    Set<String> emptyVariables) {
+    Set<String> emptyVariables,
+    Optional<String> image,
+    boolean buildsImage) {
   private static final Pattern UNSET = Pattern.compile("required variable (\\w+) is missing");
 
   /**
@@ -100,7 +104,8 @@ record ComposeProject(
         .flatMap(path -> copy.pathOnMachine(path).stream())
         .filter(path -> DockerContainer.isKeptWhenMounted(machine, path))
         .forEach(files::add);
-    YamlNode environment = model.get("services").get(service.service()).get("environment");
+    YamlNode own = model.get("services").get(service.service());
+    YamlNode environment = own.get("environment");
     return new ComposeProject(
         files,
         answer.missing(),
@@ -113,7 +118,9 @@ record ComposeProject(
         Set.copyOf(
             environment.names().stream()
                 .filter(name -> environment.get(name).text().isEmpty())
-                .toList()));
+                .toList()),
+        Optional.of(own.get("image").text()).filter(image -> !image.isEmpty()),
+        own.names().contains("build"));
   }
 
   /** Compose's own message may quote a line of an environment file. */

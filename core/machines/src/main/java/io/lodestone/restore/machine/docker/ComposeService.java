@@ -87,8 +87,18 @@ public record ComposeService(
   /** Creates the container with its networks and volumes, and starts nothing. */
   void create(DockerEngine engine, Map<String, String> variables)
       throws IOException, InterruptedException {
+    run(engine, variables, "up", "--no-start", "--no-deps", service);
+  }
+
+  void build(DockerEngine engine, Map<String, String> variables)
+      throws IOException, InterruptedException {
+    run(engine, variables, "build", service);
+  }
+
+  private void run(DockerEngine engine, Map<String, String> variables, String... arguments)
+      throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(options(UnaryOperator.identity()));
-    words.addAll(List.of("up", "--no-start", "--no-deps", service));
+    words.addAll(List.of(arguments));
     Map<String, String> all = new HashMap<>(variables);
     all.put("PWD", directory);
     engine.compose(words, all);

@@ -43,13 +43,9 @@ record ContainerDefinition(JsonNode json) {
     if (found.usesHostNetwork() || id.startsWith(container.path("Hostname").asText())) {
       container.remove("Hostname");
     }
-    String image = inspected.path("Image").asText();
-    json.put("imageId", image);
-    engine
-        .find("image", image)
-        .map(one -> one.at("/RepoDigests/0").asText())
-        .filter(digest -> !digest.isEmpty())
-        .ifPresent(digest -> json.put("imageDigest", digest));
+    ContainerImage image = ContainerImage.of(found, engine);
+    json.put("imageId", image.id());
+    image.digest().ifPresent(digest -> json.put("imageDigest", digest));
     addVolumes(json, inspected, engine);
     addNetworks(json, inspected, engine);
     return new ContainerDefinition(json);
@@ -127,7 +123,7 @@ record ContainerDefinition(JsonNode json) {
       return text.isEmpty()
           ? Optional.empty()
           : Optional.of(new ContainerDefinition(JsonMappers.plain().readTree(text.get())))
-              .filter(definition -> !definition.image().isEmpty());
+              .filter(definition -> !definition.image().name().isEmpty());
     } catch (JsonProcessingException e) {
       // The parser's message may quote a secret.
       LoggerFactory.getLogger(ContainerDefinition.class)
@@ -146,14 +142,11 @@ record ContainerDefinition(JsonNode json) {
     }
   }
 
-  /** Returns the image's name as the container was given it. */
-  String image() {
-    return json.at("/container/Image").asText();
-  }
-
-  /** Whether the image did not come from a registry, so that a bare machine cannot pull it. */
-  boolean hasLocalImage() {
-    return !json.has("imageDigest");
+  ContainerImage image() {
+    return ContainerImage.of(
+        json.at("/container/Image").asText(),
+        json.path("imageId").asText(),
+        Optional.ofNullable(json.get("imageDigest")).map(JsonNode::asText));
   }
 
   /** Whether it uses the namespaces, links or volumes of another container, which is not kept. */
@@ -165,9 +158,13 @@ record ContainerDefinition(JsonNode json) {
             .anyMatch(mode -> host.path(mode).asText().startsWith("container:"));
   }
 
-  /** Creates the container, and the networks and volumes that are missing. Starts nothing. */
+  /**
+   * Creates the container, and the networks and volumes that are missing. Starts nothing, and needs
+   * the image from {@link ImageSupply}.
+   */
   void create(DockerEngine engine, String name) throws IOException, InterruptedException {
-    ObjectNode container = copy(json.path("container")).put("Image", provideImage(engine));
+    ObjectNode container =
+        copy(json.path("container")).put("Image", image().findIn(engine).orElse(image().name()));
     for (String kind : List.of("network", "volume")) {
       for (JsonNode request : json.path(kind + "s")) {
         if (engine.find(kind, request.path("Name").asText()).isEmpty()) {
@@ -205,34 +202,8 @@ record ContainerDefinition(JsonNode json) {
     }
   }
 
-  /** A tag such as {@code latest} may name another release of etcd by now. */
-  private String provideImage(DockerEngine engine) throws IOException, InterruptedException {
-    String id = json.path("imageId").asText();
-    if (engine
-        .find("image", image())
-        .filter(one -> one.path("Id").asText().equals(id))
-        .isPresent()) {
-      return image();
-    }
-    if (hasLocalImage()) {
-      return engine.find("image", id).isPresent() ? id : image();
-    }
-    String digest = json.path("imageDigest").asText();
-    if (engine.find("image", digest).isEmpty()) {
-      engine.run("pull", "--quiet", "--", digest);
-    }
-    return digest;
-  }
-
-  /** Whether the engine has the image, or knows where to pull it. */
-  boolean canGetImage(DockerEngine engine) throws IOException, InterruptedException {
-    return !hasLocalImage()
-        || engine.find("image", image()).isPresent()
-        || engine.find("image", json.path("imageId").asText()).isPresent();
-  }
-
   @Override
   public String toString() {
-    return image();
+    return image().name();
   }
 }

@@ -48,6 +48,7 @@ record ContainerFiles(Machine machine, DockerContainer container) {
     if (found.isEmpty()) {
       return known;
     }
+    ContainerImage.record(found.get(), engine);
     Optional<ContainerUnit> unit = ContainerUnit.of(machine, container);
     Set<String> files = new LinkedHashSet<>(named(found.get(), unit));
     String definition = ContainerDefinition.pathOf(container.name());
@@ -94,15 +95,25 @@ record ContainerFiles(Machine machine, DockerContainer container) {
         : ContainerDefinition.read(machine, container.name());
   }
 
+  /** Backups of earlier builds have only the definition. */
+  Optional<ContainerImage> image() throws IOException {
+    Optional<ContainerImage> recorded = ContainerImage.read(machine, container.name());
+    return recorded.isPresent() ? recorded : definition().map(ContainerDefinition::image);
+  }
+
   /** Returns why the running engine could not create the container now. */
   List<StartProblem> problemsOfCreation() throws IOException, InterruptedException {
-    Optional<ContainerDefinition> definition = definition();
-    if (definition.isPresent() && !definition.get().canGetImage(new DockerEngine(machine))) {
+    DockerEngine engine = new DockerEngine(machine);
+    Optional<ContainerImage> image =
+        definition().map(ContainerDefinition::image).filter(one -> one.digest().isEmpty());
+    if (image.isPresent()
+        && image.get().findIn(engine).isEmpty()
+        && engine.find("image", image.get().name()).isEmpty()) {
       return List.of(
           new StartProblem(
               machine.hostName()
                   + " lacks the image "
-                  + definition.get().image()
+                  + image.get().name()
                   + ", which came from no registry",
               "build it or load it, and run the command again"));
     }

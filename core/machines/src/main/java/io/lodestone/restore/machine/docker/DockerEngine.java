@@ -195,6 +195,25 @@ record DockerEngine(Machine machine) {
     call(CHANGE_TIMEOUT, List.of(PROGRAM), List.of(arguments)).requireSuccess();
   }
 
+  /** Returns why the pull has failed; empty if the engine now has the image. */
+  Optional<String> pull(String image) throws IOException, InterruptedException {
+    Machine.Outcome outcome = pull(CHANGE_TIMEOUT, image);
+    return outcome.exitCode() == 0
+        ? Optional.empty()
+        : Optional.of(
+            outcome.output().strip().lines().reduce((first, last) -> last).orElse("timed out"));
+  }
+
+  /** Asks the registry as a recovery would. The engine has the image, so it loads no layers. */
+  boolean canPull(String digest) throws IOException, InterruptedException {
+    return pull(QUERY_TIMEOUT, digest).exitCode() == 0;
+  }
+
+  private Machine.Outcome pull(Duration timeout, String image)
+      throws IOException, InterruptedException {
+    return call(timeout, List.of(PROGRAM, "pull", "--quiet", "--"), List.of(image));
+  }
+
   /** Returns the last lines of a container's log, or why there are none. */
   String recentLog(String name) throws IOException, InterruptedException {
     return call(QUERY_TIMEOUT, List.of(PROGRAM, "logs", "--tail=15", "--"), List.of(name))

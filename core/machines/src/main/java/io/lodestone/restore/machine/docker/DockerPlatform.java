@@ -144,14 +144,6 @@ public final class DockerPlatform implements Platform {
       }
     }
     files.project().ifPresent(project -> used.addAll(project.others()));
-    DockerEngine engine = new DockerEngine(machine);
-    Optional<InspectedContainer> found = engine.inspect(installation.member().name());
-    if (found.isPresent()) {
-      ContainerDefinition definition = ContainerDefinition.of(found.get(), engine);
-      if (definition.hasLocalImage()) {
-        used.add("the image " + definition.image() + ", which came from no registry");
-      }
-    }
     return used;
   }
 
@@ -195,7 +187,26 @@ public final class DockerPlatform implements Platform {
   @Override
   public List<StartProblem> verify(ScratchRoot root, Installation installation)
       throws IOException, InterruptedException {
-    return filesOf(root.restored(), installation).verify(root.tools());
+    ContainerFiles files = filesOf(root.restored(), installation);
+    List<StartProblem> problems = new ArrayList<>(files.verify(root.tools()));
+    Optional<ContainerImage> local = files.image().filter(image -> !image.inRegistry());
+    if (local.isPresent()) {
+      problems.add(
+          new StartProblem(
+              "no registry is known to have the image "
+                  + local.get().name()
+                  + " of "
+                  + root.restored().hostName()
+                  + ", so a bare machine cannot pull it",
+              "push it to a registry that this machine can pull from; the agent notices within an hour. Or keep a copy from 'docker save', and load it before a recovery"));
+    }
+    return problems;
+  }
+
+  @Override
+  public void fetchImage(Machine preview, Installation installation)
+      throws IOException, InterruptedException {
+    new ImageSupply(filesOf(preview, installation), new DockerEngine(preview)).fetch();
   }
 
   @Override

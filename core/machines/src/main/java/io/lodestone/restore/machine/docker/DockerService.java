@@ -81,6 +81,7 @@ public record DockerService(DockerContainer container, boolean wanted) implement
       throws IOException, InterruptedException {
     engine.requireRunning();
     if (engine.inspect(name()).isEmpty()) {
+      new ImageSupply(new ContainerFiles(engine.machine(), container), engine).fetch();
       createMountedFolders(engine.machine());
       definition.create(engine, name());
     }

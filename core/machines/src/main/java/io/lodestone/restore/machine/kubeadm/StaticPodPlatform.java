@@ -184,6 +184,12 @@ public final class StaticPodPlatform implements Platform {
   }
 
   @Override
+  public void fetchImage(Machine preview, Installation installation)
+      throws IOException, InterruptedException {
+    PodImage.fetch(preview);
+  }
+
+  @Override
   public boolean hasRetiredMember(Machine machine) {
     return machine.find(RETIRED_MANIFEST).isPresent() && machine.find(MANIFEST).isEmpty();
   }

@@ -212,9 +212,6 @@ final class ComposeProjectTest {
     Installation member = docker.describe().installation();
 
     assertThat(member.platform().notKept(host.machine, member))
-        .containsExactly(
-            "/srv/app/plugins",
-            "the volume logs",
-            "the image scripted-etcd, which came from no registry");
+        .containsExactly("/srv/app/plugins", "the volume logs");
   }
 }

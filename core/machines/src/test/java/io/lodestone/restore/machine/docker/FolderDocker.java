@@ -38,7 +38,10 @@ final class FolderDocker {
           container) case $* in *' aa') cat application ;; esac
             cat container || { echo 'Error: No such container'; exit 1; } ;;
           volume) echo '{"Driver": "local", "Mountpoint": "%s", "Options": null}' ;;
-          image) cat image || { echo 'Error: No such image'; exit 1; } ;;
+          image) for name; do :; done
+            cat image || cat "image-$name" || { echo 'Error: No such image'; exit 1; } ;;
+          pull) echo "$*" >>calls; cp registry image || { echo 'pull access denied'; exit 1; } ;;
+          tag) echo "$*" >>calls ;;
           network) echo 'Error: network not found'; exit 1 ;;
           compose) [ ! -e ../usr/bin/docker-compose ] ;;
           stop) sed -i 's/"Running":true/"Running":false/; s/"Pid":70/"Pid":0/' container ;;
