@@ -3,6 +3,7 @@ package io.lodestone.restore;
 import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.Internal;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -50,6 +52,7 @@ public final class FullRestore {
   private LeasePolicy leases = LeasePolicy.FULL;
   private RevisionBump bump;
   private OptionalLong bumpFrom = OptionalLong.empty();
+  private Consent consent = Consent.NONE;
   private boolean resumable;
   private boolean privateParents;
   private Optional<ByteString> rootPasswordHash = Optional.empty();
@@ -93,6 +96,11 @@ public final class FullRestore {
     return with(copy -> copy.resumable = true);
   }
 
+  /** Accepts harms that {@link #run} would otherwise refuse. */
+  public FullRestore accepting(Consent chosen) {
+    return with(copy -> copy.consent = chosen);
+  }
+
   /** Closes new folders above the target to other users. The target itself is always private. */
   public FullRestore withPrivateParents() {
     return with(copy -> copy.privateParents = true);
@@ -120,24 +128,32 @@ public final class FullRestore {
   @CanIgnoreReturnValue
   public RestoreResult run() throws IOException, InterruptedException {
     check();
+    Optional<MemberRound> round = Interrupts.checked(this::findRound);
+    Restore reading = round.map(one -> one.pin(restore)).orElse(restore);
     DiskReserve.Release reserve = DiskReserve.release();
     try (reserve;
         TargetParentFolders folders = new TargetParentFolders(privateParents);
         Closer held = Closer.create();
-        OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders, held)));
+        OpenedSource source = Interrupts.checked(() -> reading.open(downloads(folders, held)));
         RevisionStream state = new NewClusterState(source, restore).open()) {
       source.laterLineages().ifPresent(restore.listener()::lineageReplaced);
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
-      Optional<ClusterStart> start = Interrupts.checked(() -> chooseStart(source));
+      Optional<ClusterStart> start =
+          round.isPresent() ? Optional.empty() : Interrupts.checked(() -> chooseStart(source));
       long skipped =
           start
               .map(one -> one.startRevision() - one.revision())
+              .or(() -> round.map(one -> one.startRevision() - one.revision()))
               .orElseGet(() -> bump.revisions(leftOut));
       StoreImportOptions rules = new StoreImportOptions(leases, skipped, bumpFrom);
+      Optional<ClusterIdentity> identity =
+          target instanceof DataDirectories directories
+              ? Optional.of(new ClusterIdentity(directories, rules, round, consent))
+              : Optional.empty();
       TransferReport transfer;
       try {
-        transfer = write(state, folders, rules, reportedMembers(source));
+        transfer = write(state, folders, rules, identity, reportedMembers(source));
       } catch (CorruptDataException | BrokenStreamException e) {
         source.verify(); // A damaged row can fail before the checksum, whose error names the file.
         throw e;
@@ -147,13 +163,27 @@ public final class FullRestore {
       source.history().ifPresent(this::reportV2Keys);
       source.recordRestore();
       start.ifPresent(source::recordStart);
-      if (target instanceof DataDirectories directories) {
-        source.recordSuccession(directories.cluster().clusterId(), skipped);
-      }
+      OptionalLong clusterId = identity.stream().mapToLong(ClusterIdentity::clusterId).findAny();
+      clusterId.ifPresent(
+          id -> {
+            round.ifPresent(one -> source.recordStart(one.toRecord(id, Instant.now())));
+            source.recordSuccession(id, skipped);
+          });
       source.dropDownloads();
       return new RestoreResult(
-          transfer, rules.startRevision(transfer.revision()) - transfer.revision(), leftOut);
+          transfer,
+          rules.startRevision(transfer.revision()) - transfer.revision(),
+          leftOut,
+          clusterId);
     }
+  }
+
+  private Optional<MemberRound> findRound() throws IOException {
+    return target instanceof DataDirectories member
+            && member.leavesOutMembers()
+            && restore.source() instanceof BackupRepository repository
+        ? repository.roundOf(member, bump, restore.point(), restore.listener()::warning)
+        : Optional.empty();
   }
 
   private Optional<ClusterStart> chooseStart(OpenedSource source) throws IOException {
@@ -162,8 +192,8 @@ public final class FullRestore {
     }
     BackupPoint point = source.point().get();
     UsedRevisions used = source.history().orElseThrow().usedRevisions();
-    return Optional.of(
-        new StartRevision(point, used, restore.listener()::warning).choose(bump, target));
+    StartRevision start = new StartRevision(point, used, restore.listener()::warning);
+    return Optional.of(target.isForEtcd() ? start.forWholeCluster(bump) : start.forStore(bump));
   }
 
   private void check() throws IOException {
@@ -244,13 +274,16 @@ public final class FullRestore {
       RevisionStream source,
       TargetParentFolders folders,
       StoreImportOptions rules,
+      Optional<ClusterIdentity> identity,
       Optional<MemberList> members)
       throws IOException, InterruptedException {
     warnOfLeaseCheckpoints();
     for (Path path : target.paths()) {
       folders.createFor(path);
     }
-    try (RevisionSink sink = Interrupts.checked(() -> target.open(rules))) {
+    try (RevisionSink sink =
+        Interrupts.checked(
+            () -> identity.isPresent() ? identity.get().open() : target.open(rules))) {
       RevisionSink withMembers =
           members.isPresent() ? new ReportedMembersSink(sink, members.get()) : sink;
       RevisionSink corrected =
@@ -276,6 +309,7 @@ public final class FullRestore {
     copy.leases = leases;
     copy.bump = bump;
     copy.bumpFrom = bumpFrom;
+    copy.consent = consent;
     copy.resumable = resumable;
     copy.privateParents = privateParents;
     copy.rootPasswordHash = rootPasswordHash;

@@ -42,9 +42,9 @@ record MemberRound(
     peers = List.copyOf(peers);
   }
 
-  /** Returns a restore that reads what all members of this round read. */
-  Restore pin(Restore restore, BackupRepository repository) {
-    BackupRepository named = repository.withLineage(lineage);
+  /** Returns a restore that reads from the same repository what all members of this round read. */
+  Restore pin(Restore restore) {
+    BackupRepository named = ((BackupRepository) restore.source()).withLineage(lineage);
     return restore.withSource(end.map(named::endingWith).orElse(named)).at(revision);
   }
 

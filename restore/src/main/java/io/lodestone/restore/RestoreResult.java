@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -8,9 +9,16 @@ import org.jspecify.annotations.NullMarked;
  * @param transfer what was read from the source
  * @param bumpRevisions how many revisions the target skips
  * @param leftOutRevisions how many revisions the source has after the restored one; 0 if unknown
+ * @param clusterId the id of the new cluster, if data directories for etcd were written
  */
 @NullMarked
-public record RestoreResult(TransferReport transfer, long bumpRevisions, long leftOutRevisions) {
+public record RestoreResult(
+    TransferReport transfer, long bumpRevisions, long leftOutRevisions, OptionalLong clusterId) {
+  /** A result without a cluster id. */
+  public RestoreResult(TransferReport transfer, long bumpRevisions, long leftOutRevisions) {
+    this(transfer, bumpRevisions, leftOutRevisions, OptionalLong.empty());
+  }
+
   /** Returns the revision at which the new cluster starts. */
   public long revision() {
     return transfer.revision() + bumpRevisions;

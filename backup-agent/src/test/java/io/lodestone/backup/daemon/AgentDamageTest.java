@@ -195,7 +195,7 @@ final class AgentDamageTest {
         member.kill();
         DurableFiles.deleteTree(member.dataDir());
         Restore.from(RestoreSource.repository(folder.resolve("prod").toString()))
-            .into(RestoreTarget.dataDirectory(member.dataDir(), member.name(), same))
+            .into(RestoreTarget.dataDirectory(member.dataDir(), member.name(), same).withExactIds())
             .withBump(bump)
             .run();
         member.start();

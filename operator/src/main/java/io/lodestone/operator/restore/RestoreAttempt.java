@@ -4,8 +4,6 @@ import io.lodestone.api.KeyText;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.EtcdDatabase;
-import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationStatus;
@@ -238,16 +236,19 @@ final class RestoreAttempt {
         .run();
   }
 
+  /** Reads the member's id from its data, which an earlier attempt may have written. */
   private static void writeMarkers(RestoreTask.MemberVolume volume, Path directory)
-      throws IOException {
+      throws IOException, InterruptedException {
     if (volume.bitnamiScripts()) {
-      ClusterSpec cluster = volume.cluster();
-      MemberSpec own =
-          cluster.members().stream()
+      RestoreSource data =
+          RestoreSource.snapshotFileWithoutHashCheck(directory.resolve("member/snap/db"));
+      String id =
+          Restore.from(data).recordedMembers().members().stream()
               .filter(one -> one.name().equals(volume.member()))
               .findFirst()
-              .orElseThrow();
-      BitnamiScripts.writeMemberId(directory, cluster.memberId(own));
+              .orElseThrow()
+              .id();
+      BitnamiScripts.writeMemberId(directory, Long.parseUnsignedLong(id, 16));
     }
   }
 

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
@@ -233,7 +234,7 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
             volumes.walDir(ordinal).map(wal -> new RestoreTask.SeparateWal(wal, replacementName())),
             format(),
             pods.memberName(ordinal),
-            volumes.cluster(),
+            ofThisRestore(volumes.cluster()),
             spec().bumpRevision() ? bumpOf(point) : 0,
             spec().dropLeasedKeys(),
             spec().replace().map(any -> replacement(ordinal)),
@@ -247,6 +248,11 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
         Optional.empty(),
         Optional.of(target),
         Optional.empty());
+  }
+
+  /** No member of an earlier restore of the same point can join this one. */
+  private ClusterSpec ofThisRestore(ClusterSpec pods) {
+    return new ClusterSpec(pods.token() + "-" + resource.getMetadata().getUid(), pods.members());
   }
 
   private RestoreTask.Replacement replacement(int ordinal) {

@@ -171,7 +171,8 @@ final class InstalledMember implements LocalMember {
           storeFormat.orElseThrow(
               () -> new IllegalStateException("a store needs Recovery.withStoreFormat")));
     }
-    DataDirectories member = RestoreTarget.dataDirectory(staged.data(), name, plan.cluster());
+    DataDirectories member =
+        RestoreTarget.dataDirectory(staged.data(), name, plan.cluster()).withExactIds();
     if (!plan.raisesRaftIndex()) {
       member = member.withLowestRaftIndex();
     }

@@ -18,16 +18,21 @@ public final class AcceptingCommand {
 
   /** Returns a line for a POSIX shell. */
   public static String of(List<String> arguments, List<Harm> harms) {
+    String labels =
+        harms.stream().map(harm -> harm.kind().label()).distinct().collect(Collectors.joining(","));
+    return withOptions(arguments, List.of("--accept", labels));
+  }
+
+  /** Returns a line that repeats a command with more options, which must need no quotes. */
+  public static String withOptions(List<String> arguments, List<String> options) {
     List<String> words = new ArrayList<>(List.of("lodestone"));
     String previous = "";
     for (String argument : arguments) {
       words.add(ShellWords.quote(redacted(previous, argument)));
       previous = argument;
     }
-    String labels =
-        harms.stream().map(harm -> harm.kind().label()).distinct().collect(Collectors.joining(","));
     int endOfOptions = words.contains("--") ? words.indexOf("--") : words.size();
-    words.addAll(endOfOptions, List.of("--accept", labels));
+    words.addAll(endOfOptions, options);
     return String.join(" ", words);
   }
 

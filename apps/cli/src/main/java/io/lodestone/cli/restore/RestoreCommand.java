@@ -1,19 +1,24 @@
 package io.lodestone.cli.restore;
 
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.repository.LogTail;
 import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.FullRestore;
+import io.lodestone.restore.OtherPointException;
 import io.lodestone.restore.PreparedRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
@@ -82,6 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final AcceptOption accept = new AcceptOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   private HolderChanges holderChanges = HolderChanges.NONE;
@@ -105,7 +111,9 @@ public final class RestoreCommand implements Callable<Integer> {
   private RestoreResult restore() throws IOException, InterruptedException {
     try (Display display = new Display()) {
       Restore restore = source.toRestore(lineage, keyset).reportingTo(display);
-      return target.lacksMembers() ? runForRecordedMembers(restore) : target.applyTo(restore).run();
+      return target.lacksMembers() ? runForRecordedMembers(restore) : run(restore);
+    } catch (OtherPointException e) {
+      throw JoiningCommand.addTo(e, command.commandLine().getParseResult().originalArgs());
     } catch (CorruptDataException | TruncatedDataException e) {
       throw source.canBeSalvaged()
           ? e.remediedBy(
@@ -124,7 +132,18 @@ public final class RestoreCommand implements Callable<Integer> {
           "using the members recorded in the source: --initial-cluster "
               + KeyText.visible(members));
       err.flush();
-      return target.applyTo(prepared.restore()).run();
+      return run(prepared.restore());
+    }
+  }
+
+  /** Only the source's data show a harm, so the question follows a refused attempt. */
+  private RestoreResult run(Restore restore) throws IOException, InterruptedException {
+    FullRestore job = target.applyTo(restore);
+    try {
+      return job.accepting(accept.consent()).run();
+    } catch (HarmNotAcceptedException e) {
+      Questions questions = Questions.atTerminal(command.commandLine().getErr());
+      return job.accepting(accept.consentTo(e.harms(), questions)).run();
     }
   }
 
@@ -198,6 +217,10 @@ public final class RestoreCommand implements Callable<Integer> {
                 + Quantities.time(tail.at());
     PrintWriter err = command.commandLine().getErr();
     err.println("restoring revision " + point.revision() + later + "; any later changes are lost");
+    if ((leftOut > 0 || replaced) && target.lacksBump()) {
+      err.println(
+          "hint:  if another tool will restore this file for clients that saw the later revisions, add --bump-revision auto");
+    }
   }
 
   /** Says how to start what was restored: etcd comes up empty if it is given another directory. */
@@ -207,13 +230,10 @@ public final class RestoreCommand implements Callable<Integer> {
     target.nextSteps(result.transfer()).forEach(line -> err.println(KeyText.visible(line)));
     target.placementHints(installed).forEach(line -> err.println(KeyText.visible(line)));
     DirectoryOwnerHint.of(target.serverDirectories()).forEach(err::println);
-    if (result.bumpRevisions() > 0 && target.leavesOutMembers()) {
+    if (target.leavesOutMembers()) {
       err.println(
-          "hint:  every member must start at revision "
-              + result.revision()
-              + "; if another reports a different one, restore it at the same point with"
-              + " --bump-revision "
-              + result.bumpRevisions());
+          "hint:  restore the other members with the same options; each must report the cluster id "
+              + Long.toHexString(result.clusterId().orElseThrow()));
     }
   }
 

@@ -72,9 +72,10 @@ public final class RestoreTargetOptions {
   @Option(
       names = "--initial-cluster-token",
       paramLabel = "TOKEN",
-      defaultValue = "etcd-cluster",
-      description = "same as etcd's flag; default: etcd-cluster")
-  private String token = "etcd-cluster";
+      description =
+          "rarely needed: the restored cluster always gets new ids, unless this is the old"
+              + " cluster's token and you accept old-members")
+  private Optional<String> token = Optional.empty();
 
   @Option(
       names = "--store-dir",
@@ -126,6 +127,11 @@ public final class RestoreTargetOptions {
           "the TTL of a lease that a key needs and that the source never recorded; default: 60s")
   private Duration missingLeaseTtl = LeaseRules.DEFAULT.missingTtl();
 
+  /** Returns whether this is a snapshot file for which no bump was chosen. */
+  boolean lacksBump() {
+    return outputFile.isPresent() && bump.isEmpty();
+  }
+
   /** What is wrong with the options, if anything. */
   Optional<String> misuse() {
     if (distribution.misuse().isPresent()) {
@@ -157,7 +163,7 @@ public final class RestoreTargetOptions {
 
   /** Uses the members that the source records, and returns them in the form of the option. */
   String takeMembers(List<MemberSpec> recorded) {
-    String members = InitialCluster.format(InitialCluster.ofRecorded(token, recorded).members());
+    String members = InitialCluster.format(InitialCluster.ofRecorded(token(), recorded).members());
     initialCluster = List.of(members);
     return members;
   }
@@ -186,12 +192,17 @@ public final class RestoreTargetOptions {
   }
 
   private DataDirectories members() {
-    ClusterSpec cluster = InitialCluster.parse(token, initialCluster);
+    ClusterSpec cluster = InitialCluster.parse(token(), initialCluster);
     Path root = dataDir.orElseThrow();
     DataDirectories members =
         name.map(member -> RestoreTarget.dataDirectory(root, member, cluster))
             .orElseGet(() -> RestoreTarget.dataDirectories(root, cluster));
-    return walDir.map(members::withWalDirectory).orElse(members);
+    DataDirectories named = token.isPresent() ? members.withNamedToken() : members;
+    return walDir.map(named::withWalDirectory).orElse(named);
+  }
+
+  private String token() {
+    return token.orElse("etcd-cluster");
   }
 
   /** Paths by member name; a store gets its name when it starts, a snapshot file has none. */

@@ -98,7 +98,6 @@ public record RestorePage(
               Optional.of(
                   restoreCommand(cluster, moment, bump)
                       .option("--initial-cluster", KeyText.visible(members))
-                      .option("--initial-cluster-token", "restored-" + plan.revision())
                       .option(target.option, KeyText.visible(path)));
           case STORE, SNAPSHOT ->
               Optional.of(

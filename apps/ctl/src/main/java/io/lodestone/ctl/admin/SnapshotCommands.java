@@ -200,7 +200,7 @@ public final class SnapshotCommands {
     ClusterSpec cluster = newCluster(flags);
     String name = flags.text(NAME);
     Path dataDir = call.file(flags.nonEmpty(DATA_DIR).orElse(name + ".etcd"));
-    DataDirectories member = RestoreTarget.dataDirectory(dataDir, name, cluster);
+    DataDirectories member = RestoreTarget.dataDirectory(dataDir, name, cluster).withExactIds();
     DataDirectories target =
         flags
             .nonEmpty(WAL_DIR)

@@ -38,11 +38,13 @@ final class LostClusterTest {
     here.declareBackup("spare", "spare");
 
     String point;
+    String lostLineage;
     long revision;
     int hash;
     try (EtcdConnection etcd = here.connect("etcd");
         SteadyWriter writer = SteadyWriter.start(etcd)) {
       EtcdBackupStatus backup = here.awaitDurable("etcd", etcd.revision());
+      lostLineage = backup.lineage.orElseThrow();
       assertThat(backup.secondsBehind.orElseThrow()).isLessThan(15);
       Instant good = Instant.now();
       TestNamespace.eventually("ten seconds of writes")
@@ -96,7 +98,7 @@ final class LostClusterTest {
         BackupResource.class,
         "etcd",
         backup ->
-            backup.getStatus().lineage.orElseThrow().endsWith("-2")
+            !backup.getStatus().lineage.orElseThrow().equals(lostLineage)
                 && backup.getStatus().durableRevision.orElseThrow() == revision);
     assertThat(here.kubectl("events", "--for=etcdrestore/volumes"))
         .contains("MembersRunning", "Completed");
