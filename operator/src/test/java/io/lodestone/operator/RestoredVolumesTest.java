@@ -39,7 +39,6 @@ import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.S3Server;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -574,7 +573,8 @@ final class RestoredVolumesTest {
   }
 
   private static void assertVolumesHaveTheExpectedHash(String name, long revision)
-      throws IOException {
+      throws Exception {
+    assertThat(restored(name, 0).recordedMembers()).isEqualTo(restored(name, 1).recordedMembers());
     EtcdRestoreStatus.ExpectedHash expected = status(name).hashKv.orElseThrow();
     assertThat(expected.revision()).isEqualTo(revision);
     assertThat(get(RestoreResource.class, name).condition("FitsQuota").map(Condition::getReason))

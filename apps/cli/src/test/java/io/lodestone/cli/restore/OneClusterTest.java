@@ -66,6 +66,23 @@ final class OneClusterTest {
   }
 
   @Test
+  void endsSameLeasesOnMembersWhileBackupGrows() throws Exception {
+    EtcdCluster.Plan restored = plan("restored", 3);
+    try (EtcdCluster old = plan("old", 1).start()) {
+      takeLock(old);
+      old.etcdctl("put", "key", "value");
+      backUp(old);
+      restore(restored, "m1", repository(), "--at=2").succeeded();
+      takeLock(old);
+      backUp(old);
+    }
+
+    restore(restored, "m2", repository(), "--at=2").succeeded();
+
+    assertThat(ids(restored, "m2")).isEqualTo(ids(restored, "m1"));
+  }
+
+  @Test
   void refusesLaterMemberWithOtherPointOrData() throws Exception {
     EtcdCluster.Plan restored = plan("restored", 3);
     backUpLock();
@@ -219,11 +236,15 @@ final class OneClusterTest {
   /** Backs up a leased key at revision 2, and another key at revision 3. */
   private void backUpLock() throws Exception {
     try (EtcdCluster old = plan("old", 1).start()) {
-      String lease = old.etcdctl("lease", "grant", "600").split(" ", 3)[1];
-      old.etcdctl("put", "lock", "held", "--lease", lease);
+      takeLock(old);
       old.etcdctl("put", "key", "value");
       backUp(old);
     }
+  }
+
+  private static void takeLock(EtcdCluster cluster) throws Exception {
+    String lease = cluster.etcdctl("lease", "grant", "600").split(" ", 3)[1];
+    cluster.etcdctl("put", "lock", "held", "--lease", lease);
   }
 
   private void backUp(EtcdCluster cluster) {
