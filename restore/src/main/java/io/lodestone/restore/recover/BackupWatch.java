@@ -13,8 +13,9 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Tells from a backup whether its cluster lives, also in a network that no probe reaches. An agent
  * stores a mark every ten seconds while its cluster has a quorum. A recent mark proves nothing,
- * since the cluster may have been lost a moment later, so only one that arrives during the watch
- * counts. Only reads. Confined to one thread.
+ * since the cluster may have been lost a moment later, and the agent may store one more mark from
+ * before the loss. So it takes two that arrive during the watch. Only reads. Confined to one
+ * thread.
  */
 @NullMarked
 @Internal
@@ -40,8 +41,8 @@ public final class BackupWatch {
   }
 
   /**
-   * Returns whether an agent still confirms the cluster. Blocks until the next mark, or until the
-   * last one is 20 seconds old; not at all if the agent has stopped in order.
+   * Returns whether an agent still confirms the cluster. Blocks for two marks, or until the last
+   * one is 20 seconds old; not at all if the agent has stopped in order.
    *
    * @param beforeWait runs once, if the answer takes time
    */
@@ -56,6 +57,7 @@ public final class BackupWatch {
     Deadline silent = time.deadlineAfter(moved || age.isNegative() ? SILENCE : SILENCE.minus(age));
     Deadline longest = time.deadlineAfter(LONGEST);
     seen = last;
+    int arrived = 0;
     if (!silent.hasPassed()) {
       beforeWait.run();
     }
@@ -64,7 +66,7 @@ public final class BackupWatch {
       Optional<Instant> next = lastMark();
       if (next.isPresent() && !next.equals(seen)) {
         // An agent that uploads its outage journal adds marks from before the loss.
-        if (next.get().isAfter(begun) || longest.hasPassed()) {
+        if (++arrived > 1 && (next.get().isAfter(begun) || longest.hasPassed())) {
           return true;
         }
         silent = time.deadlineAfter(SILENCE);
