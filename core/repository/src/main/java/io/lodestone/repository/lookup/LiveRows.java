@@ -3,6 +3,7 @@ package io.lodestone.repository.lookup;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.lookup.SelectedRows.Query;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.spill.LastRowOfEachKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;

@@ -1,4 +1,4 @@
-package io.lodestone.repository.lookup;
+package io.lodestone.revisions.spill;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
@@ -19,16 +19,16 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Finds the last row of each key among some rows of a backup, for {@link LiveRows}. The caller adds
- * the rows one after another, and gets the numbers of the rows that are the last of their key. A
- * last row is left out if the caller has added it as a deletion. Keys are told apart by 128 bits of
- * a keyed hash. Confined to one thread.
+ * Finds the last row of each key among some rows of a history. The caller adds the rows one after
+ * another, and gets the numbers of the rows that are the last of their key. A last row is left out
+ * if the caller has added it as a deletion. Keys are told apart by 128 bits of a keyed hash.
+ * Confined to one thread.
  *
  * <p>Memory holds one bit for each row, and up to 6 MiB of hashes. More hashes go to a temporary
  * file, with 24 bytes for each row. At the end, the file is read in shares. Each share has all rows
  * of some of the keys.
  */
-final class LastRowOfEachKey implements AutoCloseable {
+public final class LastRowOfEachKey implements AutoCloseable {
   private static final int SHARES = 256;
   private static final int SHARE_SHIFT = 56;
   private static final int WORDS = 3;
@@ -49,7 +49,7 @@ final class LastRowOfEachKey implements AutoCloseable {
   /**
    * @param directory where the temporary file is made, if one is needed
    */
-  LastRowOfEachKey(Path directory) {
+  public LastRowOfEachKey(Path directory) {
     this(directory, RUN_ROWS);
   }
 
@@ -62,7 +62,7 @@ final class LastRowOfEachKey implements AutoCloseable {
   }
 
   /** Takes the next row; {@code live} is false if the row deletes its key. */
-  void add(ByteString key, boolean live) throws IOException {
+  public void add(ByteString key, boolean live) throws IOException {
     if (count == Integer.MAX_VALUE) {
       throw new LodestoneException(
           "cannot scan more than " + count + " rows at once",
@@ -125,7 +125,7 @@ final class LastRowOfEachKey implements AutoCloseable {
   }
 
   /** The numbers of the rows that are the last of their key, and live. */
-  BitSet find() throws IOException {
+  public BitSet find() throws IOException {
     BitSet last = new BitSet(count);
     if (runs.isEmpty()) {
       mark(last, rows, inMemory);

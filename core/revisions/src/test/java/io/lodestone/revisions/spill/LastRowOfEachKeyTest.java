@@ -1,4 +1,4 @@
-package io.lodestone.repository.lookup;
+package io.lodestone.revisions.spill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
