@@ -9,6 +9,7 @@ import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
 import java.io.IOException;
 import java.time.Duration;
@@ -71,6 +72,9 @@ final class BackupSession {
 
   /** The latest time in the backup log after its newest base. */
   private Instant latest;
+
+  /** A compaction of the cluster that the backup log lacks. */
+  private Optional<Compaction> missedCompaction = Optional.empty();
 
   /** What the session is doing. */
   private enum Phase {
@@ -162,6 +166,20 @@ final class BackupSession {
   }
 
   /**
+   * Stores the cluster's compact revision with the revision to catch up with. The stream reports a
+   * compaction only after that revision, when such a run has ended. A restore would then keep all
+   * rows since the base.
+   */
+  void storeCompactionAtTarget(long compactRevision) {
+    missedCompaction =
+        writer
+            .end()
+            .map(ResumePosition.End::compaction)
+            .filter(stored -> stored.scheduled() < compactRevision)
+            .map(stored -> new Compaction(compactRevision, stored.finished()));
+  }
+
+  /**
    * Stores revisions until the goal is reached, the agent is stopped, or a new base is requested or
    * needed while none is being taken. Then flushes all complete revisions; an incomplete base is
    * dropped.
@@ -177,6 +195,7 @@ final class BackupSession {
         return;
       }
       if (item.isPresent()) {
+        takeMissedCompaction(item.get(), target);
         take(item.get());
       }
       if (isDue() && (item.isEmpty() || isOverdue())) {
@@ -194,6 +213,20 @@ final class BackupSession {
       }
     }
     flushPending();
+  }
+
+  private void takeMissedCompaction(StreamItem next, long target)
+      throws IOException, InterruptedException {
+    if (next instanceof BaseStart || next instanceof Compaction) {
+      missedCompaction = Optional.empty();
+    } else if (missedCompaction.isPresent()
+        && next instanceof RevisionRecord row
+        && row.main() >= target) {
+      if (missedCompaction.get().scheduled() <= completeRevision) {
+        take(missedCompaction.get());
+      }
+      missedCompaction = Optional.empty();
+    }
   }
 
   private void advanceBase() throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.RetrySupervisor.Restarts;
+import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.repository.Lineage;
@@ -234,6 +235,7 @@ final class WriterTerm implements AutoCloseable {
       readsAllMembers = start.members().equals(connection);
       Optional<Reason> firstBase = start.base();
       firstBase.ifPresent(reason -> bases.yieldToStream());
+      long compacted = firstBase.isEmpty() ? compactRevision(start.members()) : -1;
       long target = target(start.members());
       try (RevisionStream stream =
           firstBase.isPresent()
@@ -242,6 +244,7 @@ final class WriterTerm implements AutoCloseable {
                   Checkpoint.beforeBase(start.members().endpoints()))
               : openAfterLog(start.members())) {
         session = session(stream, hashScheduler, bases);
+        session.storeCompactionAtTarget(compacted);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
       }
       if (stopCondition != StopCondition.FOLLOW) {
@@ -261,6 +264,13 @@ final class WriterTerm implements AutoCloseable {
         hashScheduler.finish();
       }
     }
+  }
+
+  /** The compact revision, if only this run can record it; else -1. */
+  private long compactRevision(EtcdConnection members) throws InterruptedException {
+    return stopCondition == StopCondition.CATCH_UP && prefix.isEmpty() && !members.isKine()
+        ? new CompactionProbe(members).compactRevision()
+        : -1;
   }
 
   /** The revision that a stream from these members has to reach. */
