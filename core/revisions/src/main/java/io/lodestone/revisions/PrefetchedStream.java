@@ -109,9 +109,13 @@ public final class PrefetchedStream implements RevisionStream {
   @Override
   public void close() throws IOException {
     reader.interrupt();
+    boolean interrupted = Thread.interrupted(); // An interrupted job has to wait too.
     try {
       reader.join();
     } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
       Thread.currentThread().interrupt();
     }
     stream.close();

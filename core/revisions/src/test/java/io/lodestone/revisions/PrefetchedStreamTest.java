@@ -3,6 +3,7 @@ package io.lodestone.revisions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CompletableFuture;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
@@ -46,6 +47,43 @@ final class PrefetchedStreamTest {
     Closeable source = new Closeable();
     PrefetchedStream.of(source).close();
     assertThat(source.closed.getCount()).isZero();
+  }
+
+  @Test
+  void awaitsReaderIfConsumerIsInterrupted() throws Exception {
+    Thread consumer = Thread.currentThread();
+    CompletableFuture<Thread> reader = new CompletableFuture<>();
+    CompletableFuture<Boolean> readerAliveAtClose = new CompletableFuture<>();
+    RevisionStream stream =
+        PrefetchedStream.of(
+            new RevisionStream() {
+              @Override
+              public Optional<StreamItem> poll(Duration maxWait) throws InterruptedException {
+                reader.complete(Thread.currentThread());
+                try {
+                  new CountDownLatch(1).await();
+                } finally {
+                  // Ends only once the consumer waits for that, or has gone on without waiting.
+                  while (consumer.getState() != Thread.State.WAITING
+                      && !readerAliveAtClose.isDone()) {
+                    Thread.onSpinWait();
+                  }
+                }
+                return Optional.empty();
+              }
+
+              @Override
+              public void close() {
+                readerAliveAtClose.complete(reader.join().isAlive());
+              }
+            });
+    assertThat(reader.get().isAlive()).isTrue();
+
+    Thread.currentThread().interrupt();
+    stream.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(readerAliveAtClose).isCompletedWithValue(false);
   }
 
   private static List<StreamItem> drain(RevisionStream stream)
