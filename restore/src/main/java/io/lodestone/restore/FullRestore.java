@@ -15,8 +15,6 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.V2Note;
-import io.lodestone.restore.root.RootFiles;
-import io.lodestone.restore.root.Workspace;
 import io.lodestone.restore.users.RootPasswordSink;
 import io.lodestone.revisions.BrokenStreamException;
 import io.lodestone.revisions.LeasePolicy;
@@ -25,11 +23,8 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.revisions.files.DiskReserve;
-import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.InPlaceDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -123,11 +118,24 @@ public final class FullRestore {
 
   /**
    * Restores. When this returns, the target is complete and on disk. If it fails before that, it
-   * removes what it has written, and the folders that it has created.
+   * removes what it has written, and the folders that it has created. It also removes what killed
+   * runs have left.
    */
   @CanIgnoreReturnValue
   public RestoreResult run() throws IOException, InterruptedException {
-    check();
+    RestoreLeftovers.deletePartialData(target);
+    try {
+      check();
+    } catch (TargetRefusedException e) {
+      RestoreLeftovers.deleteDownloads(target); // A killed run may have completed the target.
+      throw e;
+    }
+    RestoreResult result = restoreIntoFreeTarget();
+    RestoreLeftovers.deleteDownloads(target);
+    return result;
+  }
+
+  private RestoreResult restoreIntoFreeTarget() throws IOException, InterruptedException {
     Optional<MemberRound> round = Interrupts.checked(this::findRound);
     Restore reading = round.map(one -> one.pin(restore)).orElse(restore);
     DiskReserve.Release reserve = DiskReserve.release();
@@ -242,14 +250,7 @@ public final class FullRestore {
     }
     Path first = target.paths().get(0).toAbsolutePath();
     folders.createFor(first);
-    Path folder =
-        Files.isDirectory(first)
-            ? first.resolve(InPlaceDirectory.DOWNLOADS)
-            : first.resolveSibling("." + first.getFileName() + ".download");
-    return Optional.of(
-        RootFiles.isShared(DurableFiles.parent(folder))
-            ? held.register(Workspace.lasting(folder)).path().resolve("objects")
-            : folder);
+    return Optional.of(RestoreLeftovers.downloads(first, held));
   }
 
   /** The keys do not depend on the members, so a failure to read them is only a warning. */

@@ -9,23 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the missing folders above the target of a restore. {@link #close} deletes these folders
  * again, unless {@link #keep} was called because the target is complete. Confined to one thread.
  */
 final class TargetParentFolders implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(TargetParentFolders.class);
-
   /** The folders that were created, the deepest first. */
   private final Deque<Path> created = new ArrayDeque<>();
 
-  private final Set<Path> prepared = new HashSet<>();
   private final boolean closedToOthers;
 
   /**
@@ -35,10 +27,7 @@ final class TargetParentFolders implements AutoCloseable {
     this.closedToOthers = closedToOthers;
   }
 
-  /**
-   * Makes the folder that will hold {@code target}, and those above it, if they are missing. Logs
-   * the files that killed runs have left there.
-   */
+  /** Makes the folder that will hold {@code target}, and those above it, if they are missing. */
   void createFor(Path target) throws IOException {
     Deque<Path> missing = new ArrayDeque<>();
     Path parent = target.toAbsolutePath().getParent();
@@ -57,10 +46,6 @@ final class TargetParentFolders implements AutoCloseable {
       created.push(next);
     }
     requireWritable(parent, target);
-    boolean isNew = prepared.add(target.toAbsolutePath());
-    if (parent != null && isNew && Files.isReadable(parent)) {
-      logLeftovers(parent, target.getFileName() + ".partial-");
-    }
   }
 
   /**
@@ -74,22 +59,6 @@ final class TargetParentFolders implements AutoCloseable {
           "have root create it as an empty directory for this user: install -d -m 700 -o USER "
               + target,
           new AccessDeniedException(target.toString()));
-    }
-  }
-
-  /**
-   * Logs the files of killed runs. They are not deleted, since another process may still write
-   * them.
-   */
-  private static void logLeftovers(Path folder, String started) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      files
-          .filter(file -> file.getFileName().toString().startsWith(started))
-          .forEach(
-              file ->
-                  LOG.atWarn()
-                      .addKeyValue("path", file)
-                      .log("left over from an interrupted run: delete it to free the space"));
     }
   }
 

@@ -153,6 +153,29 @@ final class RestoreLeftoversTest {
     assertThat(names(disk)).containsExactly("data");
   }
 
+  @Test
+  void removesLeftoversIfTargetWasCreatedSince() throws Exception {
+    Path disk = killed(Kind.MEMBER);
+    Files.createDirectory(disk.resolve("data"));
+
+    restore(Kind.MEMBER.in(disk)).run();
+
+    assertThat(names(disk)).containsExactly("data");
+    assertThat(names(disk.resolve("data"))).containsExactly("member");
+  }
+
+  @Test
+  void removesLeftoversIfKilledRestoreWasComplete() throws Exception {
+    Path disk = killed(Kind.MEMBER);
+    Files.move(folder.resolve("running/data"), disk.resolve("data"));
+
+    assertThatThrownBy(restore(Kind.MEMBER.in(disk))::run)
+        .isInstanceOf(TargetRefusedException.class);
+
+    assertThat(names(disk)).containsExactly("data");
+    assertThat(disk.resolve("data/member/snap/db")).exists();
+  }
+
   @ParameterizedTest
   @EnumSource
   void leavesFilesOfRunningRestoreAlone(Kind kind) throws Exception {

@@ -177,8 +177,9 @@ final class RestoreCommandTest {
   }
 
   @Test
-  void whatAKilledRunHasLeftIsNamedAndStays() throws Exception {
-    Path left = Files.createDirectory(folder.resolve("out.db.partial-1"));
+  void removesWhatKilledRunLeft() throws Exception {
+    Path left = Files.createDirectory(folder.resolve("out.db.partial-0-1"));
+    Files.createFile(left.resolve("lodestone-in-use.lock"));
     String[] command = {
       "restore",
       "--from-snapshot-file",
@@ -188,9 +189,8 @@ final class RestoreCommandTest {
     };
     try (ChildProcess restore = Cli.start(folder.resolve("restore.log"), command)) {
       assertThat(restore.waitFor(60)).as(restore.output()).isZero();
-      assertThat(restore.output()).containsOnlyOnce(left.toString());
     }
-    assertThat(left).exists();
+    assertThat(left).doesNotExist();
   }
 
   /** Restores a snapshot file into the data directory of a cluster's only member. */
