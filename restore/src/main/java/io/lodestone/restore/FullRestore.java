@@ -154,7 +154,8 @@ public final class FullRestore {
               .map(one -> one.startRevision() - one.revision())
               .or(() -> round.map(one -> one.startRevision() - one.revision()))
               .orElseGet(() -> bump.revisions(leftOut));
-      StoreImportOptions rules = new StoreImportOptions(leases, skipped, bumpFrom);
+      StoreImportOptions rules =
+          new StoreImportOptions(leases, skipped, bumpFrom).omittingCompacted();
       Optional<ClusterIdentity> identity =
           target instanceof DataDirectories directories
               ? Optional.of(new ClusterIdentity(directories, rules, round, consent))

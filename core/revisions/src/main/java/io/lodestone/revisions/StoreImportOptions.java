@@ -12,8 +12,11 @@ import java.util.OptionalLong;
  *     enough number, these clients never see the revision decrease. The history before the skipped
  *     revisions is marked as compacted.
  * @param bumpFrom the revision from which the bump counts; by default the stream's last
+ * @param omitsCompacted whether to leave out compacted rows, which takes a second pass. By default
+ *     they stay until the new store starts, and count against its quota
  */
-public record StoreImportOptions(LeasePolicy leases, long bumpRevisions, OptionalLong bumpFrom) {
+public record StoreImportOptions(
+    LeasePolicy leases, long bumpRevisions, OptionalLong bumpFrom, boolean omitsCompacted) {
   /** An exact copy. */
   public static final StoreImportOptions EXACT = new StoreImportOptions(LeasePolicy.REMAINING, 0);
 
@@ -25,6 +28,15 @@ public record StoreImportOptions(LeasePolicy leases, long bumpRevisions, Optiona
 
   public StoreImportOptions(LeasePolicy leases, long bumpRevisions) {
     this(leases, bumpRevisions, OptionalLong.empty());
+  }
+
+  public StoreImportOptions(LeasePolicy leases, long bumpRevisions, OptionalLong bumpFrom) {
+    this(leases, bumpRevisions, bumpFrom, false);
+  }
+
+  /** Returns the same options for a store without compacted rows. */
+  public StoreImportOptions omittingCompacted() {
+    return new StoreImportOptions(leases, bumpRevisions, bumpFrom, true);
   }
 
   /** Returns the revision at which a store starts whose stream ends with {@code last}. */

@@ -5,6 +5,7 @@ import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.etcdfile.db.CompactedRows;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.ClusterSpec;
@@ -122,7 +123,7 @@ public final class Drill {
                   told.countingInto(new TeeSink(first, second)));
     }
     Path database = member.resolve("member").resolve("snap").resolve("db");
-    databaseBytes = Files.size(database);
+    databaseBytes = bytesAfterCompaction(database, transfer.compactRevision());
     try (Engine engine = Engine.open(store, SCRATCH);
         EngineView view = engine.view()) {
       DrillReport report =
@@ -133,7 +134,18 @@ public final class Drill {
     }
   }
 
-  /** Returns the size of the database that {@link #run} has restored. */
+  /** A drill keeps the compacted rows for its hashes, but a restore leaves them out. */
+  private long bytesAfterCompaction(Path database, long compactRevision) throws IOException {
+    if (compactRevision < 0) {
+      return Files.size(database);
+    }
+    try (EtcdDatabase member = EtcdDatabase.open(database)) {
+      return CompactedRows.find(member.rows(), compactRevision, directory)
+          .remainingBytes(Files.size(database));
+    }
+  }
+
+  /** Returns the size of the database that a restore of the drilled point writes. */
   long databaseBytes() {
     return databaseBytes;
   }

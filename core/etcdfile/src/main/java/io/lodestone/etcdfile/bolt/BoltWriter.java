@@ -39,6 +39,7 @@ public final class BoltWriter implements AutoCloseable {
   private final BackgroundSync sync;
   private final PageOutput out;
   private final PageAppender appender;
+  private boolean treesWritten;
   private final Map<ByteString, BucketWriter> buckets =
       new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
@@ -103,7 +104,12 @@ public final class BoltWriter implements AutoCloseable {
     sync.finish();
   }
 
-  private void writeTrees() throws IOException {
+  /** Completes the database so that it can be read, but does not wait for the disk. */
+  public void writeTrees() throws IOException {
+    if (treesWritten) {
+      return;
+    }
+    treesWritten = true;
     TreeBuilder root = new TreeBuilder(appender, PageBuilder.leafOfBuckets());
     for (Map.Entry<ByteString, BucketWriter> bucket : buckets.entrySet()) {
       root.add(bucket.getKey(), bucket.getValue().finish());

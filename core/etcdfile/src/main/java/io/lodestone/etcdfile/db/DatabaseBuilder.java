@@ -9,28 +9,35 @@ import io.lodestone.etcdfile.bolt.BoltWriter;
 import io.lodestone.etcdfile.bolt.BoltWriter.BucketWriter;
 import io.lodestone.revisions.BrokenStreamException;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RowScan;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
+import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.StreamOrder;
+import io.lodestone.revisions.files.DiskReserve;
+import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes etcd's database from a revision stream. Rows are written as they arrive. Other state is
  * held in memory and written at the end. A new base starts the file again. Confined to one thread.
  *
- * <p>If the stream reports a compaction, the rows that it makes superfluous stay in the file. The
- * file records two compact revisions, as after a crash during a compaction: that of the base, up to
- * which rows have been removed, and the newest one, up to which rows still have to be removed. etcd
- * removes these rows when it starts.
+ * <p>If the stream reports a compaction, the file records two compact revisions, as after a crash
+ * during a compaction: that of the base, up to which rows have been removed, and the newest one.
+ * etcd completes that one when it starts, but never shrinks its file. So with {@link
+ * StoreImportOptions#omitsCompacted}, the builder copies the file without the {@link
+ * CompactedRows}: at the end, and whenever a long stream has tripled its size.
  */
 public final class DatabaseBuilder implements AutoCloseable {
   /**
@@ -38,6 +45,12 @@ public final class DatabaseBuilder implements AutoCloseable {
    * writes 0 there and ignores it.
    */
   static final long INTACT_HISTORY = 1;
+
+  /** A smaller file is copied only at the end. */
+  private static final long SMALL_BYTES = 16 << 20;
+
+  /** A copy must save more than one part in this many. */
+  private static final long NEGLIGIBLE_PARTS = 100;
 
   private final Path path;
   private final StoreImportOptions rules;
@@ -47,6 +60,13 @@ public final class DatabaseBuilder implements AutoCloseable {
   private SideStateWriter side = new SideStateWriter();
   private long lastRow;
   private int beginnings;
+  private boolean intact = true;
+
+  /** The file's size when it last had no compacted rows that the source did not store too. */
+  private long compactBytes;
+
+  /** The compact revision at that time. */
+  private long compactedTo;
 
   /** Writes to {@code path}, whose content is replaced. */
   public DatabaseBuilder(Path path, StoreImportOptions rules) throws IOException {
@@ -57,14 +77,22 @@ public final class DatabaseBuilder implements AutoCloseable {
 
   /** Takes the next item; see {@link io.lodestone.revisions.RevisionSink#accept}. */
   public void accept(StreamItem item) throws IOException {
+    boolean inBase = order.inBase();
     order.advance(item);
     if (item instanceof RevisionRecord row) {
       addRow(row);
     } else if (item instanceof SideState state) {
       side.accept(state);
+      if (state instanceof Compaction && !inBase) {
+        limitGrowth();
+      }
+    } else if (item instanceof Complete && inBase) {
+      compactBytes = writer.sizeBytes();
+      compactedTo = side.compaction().scheduled();
     } else if (item instanceof BaseStart) {
       writer.close();
       side = new SideStateWriter();
+      intact = true;
       startFile(path);
     }
   }
@@ -74,29 +102,22 @@ public final class DatabaseBuilder implements AutoCloseable {
    * revision, is on disk. Returns that revision. The builder cannot be used any more.
    */
   public long finishSnapshot() throws IOException {
-    long complete = finishRows();
-    writeSideState();
-    SideStateWriter.writeMembers(bucket(EtcdBucket.MEMBERS), side.members());
-    writeMeta(complete, Optional.empty());
-    rows.sequence(INTACT_HISTORY);
+    long complete = writeAll(Optional.empty());
     writer.finishWithTrailer();
     return complete;
   }
 
   /** As {@link #finishSnapshot}, but the database of a member, which has no trailer. */
   public long finishMember(RecordedRaftState identity) throws IOException {
-    long complete = finishRows();
-    writeSideState();
-    SideStateWriter.writeMembers(bucket(EtcdBucket.MEMBERS), identity.members());
-    writeMeta(complete, Optional.of(identity));
-    rows.sequence(INTACT_HISTORY);
+    long complete = writeAll(Optional.of(identity));
     writer.finish();
     return complete;
   }
 
   /**
-   * How often the file was begun: each new base begins it again. As long as this number stays the
-   * same, bytes in the file do not change, except for the first {@link BoltWriter#META_BYTES}.
+   * How often the file was begun: each new base begins it again, and so does each copy. As long as
+   * this number stays the same, bytes in the file do not change, except for the first {@link
+   * BoltWriter#META_BYTES}.
    */
   public int beginnings() {
     return beginnings;
@@ -120,6 +141,78 @@ public final class DatabaseBuilder implements AutoCloseable {
   private void addRow(RevisionRecord row) throws IOException {
     rows.put(row.rowKey(), row.value());
     lastRow = row.main();
+  }
+
+  /** Completes the file, except for its trailer, and returns its revision. */
+  private long writeAll(Optional<RecordedRaftState> identity) throws IOException {
+    long complete = finishRows();
+    boolean mayShrink = mayHaveCompactedRows();
+    writeOtherBuckets(complete, identity);
+    if (!mayShrink) {
+      return complete;
+    }
+    long compactRevision = rules.bumpRevisions() > 0 ? complete : compactRevision();
+    CompactedRows compacted = findCompacted(compactRevision);
+    long remaining = compacted.remainingBytes(writer.sizeBytes());
+    if (isWellAbove(remaining) && hasRoomFor(remaining)) {
+      copyWithout(compacted);
+      writeOtherBuckets(complete, identity);
+    }
+    return complete;
+  }
+
+  /** A base alone is no larger than the source was, even if a bump compacts its history. */
+  private boolean mayHaveCompactedRows() {
+    return rules.omitsCompacted()
+        && (compactRevision() > compactedTo
+            || (rules.bumpRevisions() > 0 && isWellAbove(compactBytes)));
+  }
+
+  private boolean isWellAbove(long bytes) {
+    return writer.sizeBytes() > bytes + bytes / NEGLIGIBLE_PARTS;
+  }
+
+  private long compactRevision() {
+    return Math.min(side.compaction().scheduled(), order.completeRevision());
+  }
+
+  /** Keeps the file within a multiple of the source's size, however long the stream is. */
+  private void limitGrowth() throws IOException {
+    if (!rules.omitsCompacted() || writer.sizeBytes() < Math.max(SMALL_BYTES, 3 * compactBytes)) {
+      return;
+    }
+    if (hasRoomFor(writer.sizeBytes())) {
+      copyWithout(findCompacted(compactRevision()));
+      compactedTo = compactRevision();
+    }
+    compactBytes = writer.sizeBytes();
+  }
+
+  /** Without room, a larger database is better than none. */
+  private boolean hasRoomFor(long copyBytes) throws IOException {
+    if (DiskReserve.Space.at(DurableFiles.parent(path)).hasFree(copyBytes + copyBytes / 10)) {
+      return true;
+    }
+    LoggerFactory.getLogger(DatabaseBuilder.class)
+        .atWarn()
+        .addKeyValue("copyBytes", copyBytes)
+        .log("the disk has no room to copy the database, so it keeps its compacted rows");
+    return false;
+  }
+
+  /** No row can be added to this file afterwards. */
+  private CompactedRows findCompacted(long compactRevision) throws IOException {
+    writer.writeTrees();
+    try (EtcdDatabase database = EtcdDatabase.open(path)) {
+      return CompactedRows.find(database.rows(), compactRevision, DurableFiles.parent(path));
+    }
+  }
+
+  private void copyWithout(CompactedRows compacted) throws IOException {
+    long last = lastRow;
+    copy(compacted::remainingOf);
+    lastRow = last;
+    intact = false;
   }
 
   private long finishRows() throws IOException {
@@ -150,26 +243,38 @@ public final class DatabaseBuilder implements AutoCloseable {
    * normally end with a complete revision.
    */
   private void truncateAfter(long complete) throws IOException {
-    writer.finish();
+    copy(all -> visitor -> all.scan(row -> row.main() <= complete && visitor.row(row)));
+  }
+
+  /** Begins the file again, with the rows that {@code selection} leaves. */
+  private void copy(UnaryOperator<RowScan> selection) throws IOException {
+    writer.writeTrees();
     writer.close();
     Path whole = path.resolveSibling(path.getFileName() + ".uncut");
     Files.move(path, whole, StandardCopyOption.ATOMIC_MOVE);
-    startFile(path);
     try (EtcdDatabase database = EtcdDatabase.open(whole)) {
-      ItemReader<RevisionRecord> reader = database.rowsFrom(0);
-      Optional<RevisionRecord> row = reader.next();
-      while (row.isPresent() && row.get().main() <= complete) {
-        addRow(row.get());
-        row = reader.next();
-      }
+      startFile(path);
+      selection
+          .apply(database.rows())
+          .scan(
+              row -> {
+                addRow(row);
+                return true;
+              });
     } finally {
       Files.delete(whole);
     }
   }
 
-  private void writeSideState() throws IOException {
+  private void writeOtherBuckets(long complete, Optional<RecordedRaftState> identity)
+      throws IOException {
     side.writeLeases(bucket(EtcdBucket.LEASE), rules.leases());
     side.writeAuth(writer);
+    SideStateWriter.writeMembers(
+        bucket(EtcdBucket.MEMBERS),
+        identity.isPresent() ? identity.get().members() : side.members());
+    writeMeta(complete, identity);
+    rows.sequence(intact ? INTACT_HISTORY : 0);
   }
 
   /** Writes the meta bucket, with its keys in ascending order. */

@@ -25,8 +25,8 @@ import java.util.List;
  * Confined to one thread.
  *
  * <p>Memory holds one bit for each row, and up to 6 MiB of hashes. More hashes go to a temporary
- * file, with 24 bytes for each row. At the end, the file is read in shares. Each share has all rows
- * of some of the keys.
+ * file, with up to 24 bytes for each row. At the end, the file is read in shares. Each share has
+ * the rows of some of the keys.
  */
 public final class LastRowOfEachKey implements AutoCloseable {
   private static final int SHARES = 256;
@@ -90,6 +90,7 @@ public final class LastRowOfEachKey implements AutoCloseable {
 
   /** Appends the rows in memory to the file, sorted by share. */
   private void spill() throws IOException {
+    keepLastOfEachKey();
     if (spool == null) {
       Path file =
           Files.createTempFile(
@@ -116,6 +117,16 @@ public final class LastRowOfEachKey implements AutoCloseable {
     }
     write(sorted);
     inMemory = 0;
+  }
+
+  /** Without this, all rows of a key that changes often would be in one share, and in memory. */
+  private void keepLastOfEachKey() {
+    int[] last =
+        Arrays.stream(lastOfEachKey(rows, inMemory)).filter(row -> row >= 0).sorted().toArray();
+    for (int i = 0; i < last.length; i++) {
+      System.arraycopy(rows, WORDS * last[i], rows, WORDS * i, WORDS);
+    }
+    inMemory = last.length;
   }
 
   private void write(ByteBuffer bytes) throws IOException {
@@ -172,6 +183,15 @@ public final class LastRowOfEachKey implements AutoCloseable {
 
   /** Marks the last row of each key among the first {@code size}, whose numbers ascend. */
   private static void mark(BitSet last, long[] rows, int size) {
+    for (int row : lastOfEachKey(rows, size)) {
+      if (row >= 0 && (rows[WORDS * row + 2] & 1) == 1) {
+        last.set((int) (rows[WORDS * row + 2] >>> 1));
+      }
+    }
+  }
+
+  /** Returns a hash table with the place of each key's last row, and -1 in its empty slots. */
+  private static int[] lastOfEachKey(long[] rows, int size) {
     int slots = Math.max(16, Integer.highestOneBit(Math.max(size, 1)) * 4);
     int[] table = new int[slots];
     Arrays.fill(table, -1);
@@ -182,11 +202,7 @@ public final class LastRowOfEachKey implements AutoCloseable {
       }
       table[slot] = i;
     }
-    for (int row : table) {
-      if (row >= 0 && (rows[WORDS * row + 2] & 1) == 1) {
-        last.set((int) (rows[WORDS * row + 2] >>> 1));
-      }
-    }
+    return table;
   }
 
   private static boolean sameKey(long[] rows, int left, int right) {

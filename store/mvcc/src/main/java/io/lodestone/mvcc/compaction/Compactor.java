@@ -10,6 +10,7 @@ import io.lodestone.mvcc.rocks.WriteBatchBuilder;
 import io.lodestone.mvcc.size.DatabaseSize;
 import io.lodestone.revisions.digest.HashKv;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map.Entry;
 import java.util.Optional;
@@ -99,6 +100,27 @@ public final class Compactor implements AutoCloseable {
       tasks.add(new Task(new AcceptedCompaction(finished, compactRevision), false));
     }
     thread.start();
+  }
+
+  /** Carries out a compaction on this thread, in a store that no engine has opened. */
+  public static void compactOffline(RocksStore store, long revision) throws IOException {
+    DatabaseSize size = new DatabaseSize(store, () -> 0);
+    CompactionDeleter deleter =
+        new CompactionDeleter(
+            store,
+            size,
+            FinishedCompactionMark.read(store.latest()),
+            revision,
+            CompactionDeleter.ROWS_IN_BATCH);
+    while (deleter.step()) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new InterruptedIOException("the compaction was interrupted");
+      }
+    }
+    WriteBatchBuilder mark = store.newMutations();
+    FinishedCompactionMark.write(mark, revision);
+    store.write(mark);
+    size.defragment();
   }
 
   /** Adds a compaction to the queue. */

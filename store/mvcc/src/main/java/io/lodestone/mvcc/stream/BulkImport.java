@@ -2,6 +2,7 @@ package io.lodestone.mvcc.stream;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
+import io.lodestone.mvcc.compaction.Compactor;
 import io.lodestone.mvcc.compaction.FinishedCompactionMark;
 import io.lodestone.mvcc.keyspace.AppliedState;
 import io.lodestone.mvcc.keyspace.CompleteHistoryMarker;
@@ -118,9 +119,15 @@ final class BulkImport implements AutoCloseable {
     beside.writeTo(batch, rules.leases());
     FinishedCompactionMark.write(batch, beside.compaction().finished());
     EngineFormat.mark(batch);
-    CompleteHistoryMarker.set(batch);
-    appliedState(complete, beside, rules).writeTo(batch);
-    write();
+    AppliedState applied = appliedState(complete, beside, rules);
+    applied.writeTo(batch);
+    if (rules.omitsCompacted() && applied.compactRevision() > beside.compaction().finished()) {
+      write();
+      Compactor.compactOffline(store, applied.compactRevision());
+    } else {
+      CompleteHistoryMarker.set(batch);
+      write();
+    }
     store.flush();
   }
 

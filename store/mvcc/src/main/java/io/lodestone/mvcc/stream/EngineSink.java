@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * Confined to one thread.
  *
  * <p>If the changes after the base contain a compaction, the sink only records it. The engine
- * carries it out when it opens the directory.
+ * carries it out when it opens the directory. With {@link StoreImportOptions#omitsCompacted}, the
+ * sink does that itself.
  */
 public final class EngineSink implements RevisionSink {
   private static final long CACHE_BYTES = 48 << 20;
