@@ -5,7 +5,6 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.DataDirectories;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreTarget;
-import io.lodestone.restore.RevisionBump;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
@@ -27,8 +26,6 @@ import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.Workspace;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -135,33 +132,14 @@ final class InstalledMember implements LocalMember {
   @Override
   public void write(DataPlace staged, RecoveryPlan plan, String member, PointData data)
       throws IOException, InterruptedException {
-    Restore source = source(plan, data);
-    source
+    source(plan, data)
         .into(target(staged, plan, member))
-        .withBump(RevisionBump.of(plan.newRevision() - lastRevision(plan, source)))
+        .withBumpFrom(plan.point().revision(), plan.newRevision())
         .run();
   }
 
   private static Restore source(RecoveryPlan plan, PointData data) {
     return plan.dropsLeasedKeys() ? data.restore().withoutLeasedKeys() : data.restore();
-  }
-
-  /** Dropping leased keys adds a revision to the point, but only if there are any. */
-  private static long lastRevision(RecoveryPlan plan, Restore source)
-      throws IOException, InterruptedException {
-    long revision = plan.point().revision();
-    if (plan.dropsLeasedKeys()) {
-      try (RevisionStream stream = source.openForNewCluster()) {
-        for (StreamItem item = stream.next();
-            !(item instanceof StreamItem.End);
-            item = stream.next()) {
-          if (item instanceof StreamItem.Complete end) {
-            revision = end.revision();
-          }
-        }
-      }
-    }
-    return revision;
   }
 
   private RestoreTarget target(DataPlace staged, RecoveryPlan plan, String name) {

@@ -13,6 +13,7 @@ import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.time.Instant;
@@ -236,7 +237,7 @@ public final class RecoveryPlanner {
         new RecoveryPlan(
             hosts.time().now(),
             request.askedAs(),
-            point,
+            point.inPlan(drops),
             newRevision(offer, old, wholeCluster),
             members,
             drops ? Optional.of(true) : Optional.empty(),
@@ -268,6 +269,11 @@ public final class RecoveryPlanner {
         && fresh.point().endOfBackup().stream()
             .allMatch(end -> earlier.point().endOfBackup().equals(Optional.of(end)))
         && earlier.point().keptPasswords().equals(fresh.point().keptPasswords())
+        && earlier
+            .point()
+            .endOfLostRevisions()
+            .map(Complete::revision)
+            .equals(fresh.point().endOfLostRevisions().map(Complete::revision))
         && earlier.members().equals(fresh.members())
         && earlier.dropsLeasedKeys() == fresh.dropsLeasedKeys()
         && earlier.newRevision() >= fresh.newRevision();

@@ -366,17 +366,44 @@ final class RecoveryTest {
     awaitKeys("early");
   }
 
-  @Test
-  @Tag("ci")
-  void reportsChangedLockHolderAndDropsLeasedKeys() throws Exception {
+  /** Gives the lock one holder at revision 4 and another at 5. Returns their leases. */
+  private List<String> backUpTakeover() throws Exception {
+    List<String> leases = new ArrayList<>();
     for (String holder : List.of("first", "second")) {
-      etcdctl(
-          "put", "lock", holder, "--lease=" + etcdctl("lease", "grant", "600").split(" ", -1)[1]);
+      String lease = etcdctl("lease", "grant", "600").split(" ", -1)[1];
+      etcdctl("put", "lock", holder, "--lease=" + lease);
+      leases.add(lease);
     }
     etcdctl("snapshot", "save", folder.resolve("later.db").toString());
     try (Repository repository = openBackup()) {
       SnapshotImport.of(List.of(folder.resolve("later.db").toString())).into(repository);
     }
+    return leases;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("ci")
+  void endsLeasesOfLockThatChangedItsHolder(boolean fromSnapshot) throws Exception {
+    List<String> leases = backUpTakeover();
+    Recovery recovery =
+        fromSnapshot
+            ? Recovery.from(RecoverySource.snapshot(SnapshotArchive.at(folder.resolve("later.db"))))
+                .on(machine)
+            : fromBackup();
+
+    List<RecoveredMember> members =
+        run(recovery.at(RecoveryTarget.of(4), "4").replacingRunningCluster());
+
+    assertThat(members.get(0).proof().flatMap(HashProof::hash)).isPresent();
+    assertThat(etcdctl("lease", "list")).contains("found 1 leases").doesNotContain(leases);
+    assertThat(etcdctl("get", "lock")).contains("second");
+  }
+
+  @Test
+  @Tag("ci")
+  void reportsChangedLockHolderAndDropsLeasedKeys() throws Exception {
+    var unused = backUpTakeover();
     try (Recovery keeping = fromBackup().at(RecoveryTarget.of(4), "4").replacingRunningCluster()) {
       assertThat(keeping.holderChanges().orElseThrow().count()).isEqualTo(1);
     }

@@ -6,6 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.ObjectArrays;
+import io.lodestone.api.LeaseId;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -14,7 +21,9 @@ import io.lodestone.testkit.production.Applications;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class EarlierPointLocksTest {
   private static final Duration TTL = Duration.ofSeconds(20);
+  private static final Duration CONTENDER_TTL = Duration.ofSeconds(30);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @TempDir Path folder;
@@ -56,10 +66,11 @@ final class EarlierPointLocksTest {
   @Tag("ci")
   void keepsOneHolderOfContendedLock() throws Exception {
     String lock = Applications.PREFIX + "lock";
-    etcd.etcdctl("put", lock, "", "--lease=" + grant(Duration.ofSeconds(20)));
-    try (Applications applications = new Applications(etcd.channel(0), Duration.ofSeconds(30))) {
+    etcd.etcdctl("put", lock, "", "--lease=" + grant(TTL));
+    try (Applications applications = new Applications(etcd.channel(0), CONTENDER_TTL)) {
       applications.start();
       applications.setWriting(false);
+      await().atMost(PATIENCE).until(() -> backedUpLeases(CONTENDER_TTL) >= 2);
       long point = markAndBackUp();
       etcd.etcdctl("del", lock);
       await().atMost(PATIENCE).until(() -> createRevision(lock) > point);
@@ -106,6 +117,20 @@ final class EarlierPointLocksTest {
     etcd.member(0).start();
     etcd.awaitReady();
     return started;
+  }
+
+  /** An agent polls leases, so it records them a moment after their keys. */
+  private int backedUpLeases(Duration ttl) throws Exception {
+    Set<LeaseId> leases = new HashSet<>();
+    RestoreSource repository = RestoreSource.repository(folder.resolve("repository").toString());
+    try (RevisionStream state = Restore.from(repository).openForNewCluster()) {
+      for (StreamItem item = state.next(); !(item instanceof End); item = state.next()) {
+        if (item instanceof LeaseState lease && lease.grantedTtlSeconds() == ttl.toSeconds()) {
+          leases.add(lease.id());
+        }
+      }
+    }
+    return leases.size();
   }
 
   private String grant(Duration ttl) throws Exception {
