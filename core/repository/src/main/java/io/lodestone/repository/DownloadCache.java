@@ -272,7 +272,7 @@ public final class DownloadCache extends ForwardingStore {
    * Deletes all objects, which are not needed any more once the restore is complete. Later reads
    * are not kept. A failure is only logged.
    */
-  public synchronized void drop() {
+  public synchronized void drop() throws IOException {
     keeping = false;
     try {
       deleteContent(directory);
