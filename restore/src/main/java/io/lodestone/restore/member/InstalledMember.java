@@ -178,6 +178,7 @@ final class InstalledMember implements LocalMember {
   @Override
   public void prepare(Path units) throws IOException, InterruptedException {
     planPreparation().apply(new EnabledUnits(machine, installation(), units));
+    installation().platform().fetchImage(setup().preview(), installation());
   }
 
   @Override

@@ -159,6 +159,31 @@ final class MachinePreparationTest {
   }
 
   @Test
+  void fetchesImageOfKeptManifestBeforeAnyFileIsPutBack() throws Exception {
+    String manifest = "/etc/kubernetes/manifests/etcd.yaml";
+    keep(
+        manifest,
+        """
+        spec:
+          containers:
+          - name: etcd
+            image: etcd:3.5
+            command: [etcd, --data-dir=/data]
+            volumeMounts: [{name: data, mountPath: /data}]
+          volumes: [{name: data, hostPath: {path: /data}}]
+        """);
+    for (String program : List.of("/usr/bin/kubelet", "/usr/bin/crictl")) {
+      host.write(program, "#!/bin/sh\n[ $1 = version ]\n");
+      Verify.verify(host.machine.resolve(program).toFile().setExecutable(true));
+    }
+    survey();
+
+    assertThatThrownBy(() -> member.prepare(folder.resolve("units")))
+        .hasMessageContaining("lacks the image etcd:3.5");
+    assertThat(host.machine.resolve(manifest)).doesNotExist();
+  }
+
+  @Test
   void enablesOnlyUnitsThatWereEnabled() throws Exception {
     keepMember();
     keep("/etc/systemd/system/etcd-defrag.timer", "");
