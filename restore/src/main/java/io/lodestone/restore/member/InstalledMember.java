@@ -14,6 +14,7 @@ import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.machine.os.OpenFiles;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.machine.systemd.EnabledUnits;
@@ -221,7 +222,7 @@ final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public List<String> startDependents(
+  public List<Remark> startDependents(
       List<Path> changedFiles, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException {
     return setup().startDependents(machine, changedFiles, deleted, timeout);

@@ -5,6 +5,7 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.peers.Peers;
 import io.lodestone.restore.recover.HashProof;
 import io.lodestone.restore.recover.RecoveryHost;
@@ -114,9 +115,8 @@ public interface LocalMember extends AutoCloseable {
    * Starts what depends on the member, and waits this long for the API server if there is one.
    *
    * @param changedFiles the trees with the files that this run has replaced or brought back
-   * @return warnings
    */
-  List<String> startDependents(List<Path> changedFiles, DeletedNodes deleted, Duration timeout)
+  List<Remark> startDependents(List<Path> changedFiles, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException;
 
   /** Enables its units, records them in this folder, and returns warnings. */

@@ -20,6 +20,7 @@ import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.machine.kubeadm.EncryptionCheck;
 import io.lodestone.restore.machine.kubeadm.EtcdTopology;
 import io.lodestone.restore.machine.kubeadm.KubeadmConfigUpdate;
+import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.machine.kubeadm.RenamedNode;
 import io.lodestone.restore.machine.os.ListenAddresses;
 import io.lodestone.restore.machine.systemd.AgentUnit;
@@ -292,7 +293,7 @@ record MemberSetup(
   }
 
   /** See {@link LocalMember#startDependents}. */
-  List<String> startDependents(
+  List<Remark> startDependents(
       Machine machine, List<Path> changedFiles, DeletedNodes deleted, Duration timeout)
       throws IOException, InterruptedException {
     Predicate<String> changed =
@@ -311,7 +312,7 @@ record MemberSetup(
     if (node.isPresent()) {
       node.get().inheritRole();
     }
-    List<String> remarks = new ArrayList<>();
+    List<Remark> remarks = new ArrayList<>();
     if (installation.platform().hasNodeRole() && !installation.dependents().isEmpty()) {
       new ControlPlaneRole(machine, deleted, remarks::add).restore(timeout);
       if (request.keys().isPresent()) { // A rejoin restores no ConfigMap.

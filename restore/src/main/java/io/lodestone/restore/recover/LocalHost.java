@@ -11,6 +11,7 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.member.DataPlace;
 import io.lodestone.restore.member.DataSwap;
 import io.lodestone.restore.member.LocalMember;
@@ -415,7 +416,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
-  public List<String> startDependents(Duration timeout) throws IOException, InterruptedException {
+  public List<Remark> startDependents(Duration timeout) throws IOException, InterruptedException {
     if (reached(Stage.DONE)) {
       return List.of();
     }
@@ -423,10 +424,12 @@ final class LocalHost implements RecoveryHost {
         Stream.concat(Stream.of(journal().aside()), journal().undoneAside().stream())
             .map(state::replacedFiles)
             .toList();
-    List<String> warnings =
-        new ArrayList<>(member.enableUnits(state.enabledUnits(journal().aside())));
-    warnings.addAll(member.startDependents(changedFiles, DeletedNodes.NONE, timeout));
-    return warnings;
+    List<Remark> remarks = new ArrayList<>();
+    member
+        .enableUnits(state.enabledUnits(journal().aside()))
+        .forEach(text -> remarks.add(Remark.fact(text)));
+    remarks.addAll(member.startDependents(changedFiles, DeletedNodes.NONE, timeout));
+    return remarks;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.kept.KeptRepair;
+import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.peers.PeerStatus;
@@ -336,11 +337,8 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
   /** Returns the end of the member's log. */
   String memberLog() throws IOException, InterruptedException;
 
-  /**
-   * Starts what depends on the member, and waits this long for the API server if there is one.
-   * Returns warnings.
-   */
-  List<String> startDependents(Duration timeout) throws IOException, InterruptedException;
+  /** Starts what depends on the member, and waits this long for the API server if there is one. */
+  List<Remark> startDependents(Duration timeout) throws IOException, InterruptedException;
 
   /** Installs and starts the backup agent, whose settings are back. */
   void startAgent() throws IOException, InterruptedException;

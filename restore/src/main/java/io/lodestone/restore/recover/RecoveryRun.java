@@ -37,6 +37,7 @@ final class RecoveryRun {
   private final RecoveryOptions options;
   private final Scheduler time;
   private final RecoveryListener listener;
+  private final List<Shortfall> shortfalls = new ArrayList<>();
 
   private interface Action {
     void on(RecoveryHost host) throws IOException, InterruptedException;
@@ -90,7 +91,7 @@ final class RecoveryRun {
     for (RecoveryHosts.Host host : hosts.all()) {
       addMember(members, host, host.steps().finish());
     }
-    List<Shortfall> shortfalls = shortfallsOf(overview, members);
+    checkMembers(overview, members);
     if (options.restoresAgent && copy.original() != CopyCheck.Original.LIVES) {
       shortfalls.addAll(ControlPlaneAdvice.find(overview, options).shortfalls(overview));
     }
@@ -103,16 +104,14 @@ final class RecoveryRun {
     return options.restoresAgent && copy.original() == CopyCheck.Original.REPLACED;
   }
 
-  private List<Shortfall> shortfallsOf(RecoveryOverview overview, List<RecoveredMember> members)
+  private void checkMembers(RecoveryOverview overview, List<RecoveredMember> members)
       throws IOException, InterruptedException {
-    List<Shortfall> shortfalls = new ArrayList<>();
     members.forEach(member -> RecoveryShortfalls.unproved(member).ifPresent(shortfalls::add));
     for (RecoveryHosts.Host host : members(overview, any -> true)) {
       if (host.steps().exceedsQuota()) {
         shortfalls.add(RecoveryShortfalls.overQuota(host.name()));
       }
     }
-    return shortfalls;
   }
 
   /** Giving up an earlier run stops its member if the swap of its data is half done. */
@@ -246,7 +245,8 @@ final class RecoveryRun {
     hosts
         .inParallel(started, host -> host.steps().startDependents(timeout))
         .values()
-        .forEach(warnings -> warnings.forEach(listener::warning));
+        .forEach(
+            remarks -> remarks.forEach(one -> one.reportTo(listener::warning, shortfalls::add)));
   }
 
   private void provide(RecoveryPlanner.Planned planned, List<RecoveryHosts.Host> lacking)

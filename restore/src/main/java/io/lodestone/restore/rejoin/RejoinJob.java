@@ -306,11 +306,12 @@ public final class RejoinJob implements AutoCloseable {
     boolean restoresRepair = plan().host().restoresRepair();
     RejoinJournal planned = prepared.orElseThrow().journal();
     RejoinJournal journal = planned;
+    shortfalls.clear();
     prepared = Optional.empty();
     if (planned.underWay()) {
       try (Membership cluster = member.membership(planned.clusterId(), others, request.timeout())) {
         journal =
-            new RejoinRun(machine, state, member, planned, listener, time)
+            new RejoinRun(machine, state, member, planned, listener, time, shortfalls::add)
                 .run(
                     cluster,
                     () -> requireOthersVoting(planned, others),
@@ -318,7 +319,6 @@ public final class RejoinJob implements AutoCloseable {
                     request.timeout());
       }
     }
-    shortfalls.clear();
     try {
       if (restoresAgent) {
         member.startAgent();

@@ -2,6 +2,7 @@ package io.lodestone.restore.rejoin;
 
 import com.google.common.collect.Comparators;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
@@ -17,6 +18,7 @@ import io.lodestone.restore.state.StateDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Does the steps of a {@link Rejoin} that its journal does not record yet. Used once. */
 public final class RejoinRun {
@@ -25,6 +27,7 @@ public final class RejoinRun {
   private final LocalMember member;
   private final RecoveryListener listener;
   private final Scheduler time;
+  private final Consumer<Shortfall> shortfalls;
   private RejoinJournal journal;
 
   /** Fails with a hint unless the other voters have a quorum without this machine's member. */
@@ -38,13 +41,15 @@ public final class RejoinRun {
       LocalMember member,
       RejoinJournal journal,
       RecoveryListener listener,
-      Scheduler time) {
+      Scheduler time,
+      Consumer<Shortfall> shortfalls) {
     this.machine = machine;
     this.state = state;
     this.member = member;
     this.journal = journal;
     this.listener = listener;
     this.time = time;
+    this.shortfalls = shortfalls;
   }
 
   /** Returns the finished journal. */
@@ -77,7 +82,7 @@ public final class RejoinRun {
             List.of(state.replacedFiles(journal.aside())),
             deleted,
             Comparators.min(timeout, LocalMember.START_TIMEOUT))
-        .forEach(listener::warning);
+        .forEach(remark -> remark.reportTo(listener::warning, shortfalls));
     advance(Stage.DONE);
     return journal;
   }

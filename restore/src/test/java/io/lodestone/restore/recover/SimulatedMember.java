@@ -10,6 +10,7 @@ import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.member.DataPlace;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.Membership;
@@ -245,7 +246,7 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   }
 
   @Override
-  public List<String> startDependents(
+  public List<Remark> startDependents(
       List<Path> changedFiles, DeletedNodes deleted, Duration timeout) {
     return List.of();
   }

@@ -2,6 +2,7 @@ package io.lodestone.restore.machine.kubeadm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.api.Shortfall;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Repository;
@@ -44,6 +45,7 @@ final class ControlPlaneRoleTest {
   private static Kubernetes api;
 
   private final List<String> warnings = new ArrayList<>();
+  private final List<Shortfall> shortfalls = new ArrayList<>();
   private Machine machine;
 
   @BeforeAll
@@ -122,7 +124,7 @@ final class ControlPlaneRoleTest {
       SnapshotImport.of(List.of(snapshot.toString())).into(backup);
       DeletedNodes deleted = DeletedNodes.in(backup.contents(backup.lineages().get(0), folder));
 
-      new ControlPlaneRole(machine, deleted, warnings::add).restore(Duration.ZERO);
+      new ControlPlaneRole(machine, deleted, this::report).restore(Duration.ZERO);
     }
 
     assertThat(ofNode(".metadata.labels")).contains(ROLE, "team", "ssd").doesNotContain("arm64");
@@ -157,9 +159,11 @@ final class ControlPlaneRoleTest {
     Files.delete(machine.resolve("/usr/bin/kubectl"));
     restoreRole(Duration.ofMinutes(1));
 
-    assertThat(warnings).hasSize(2).allMatch(text -> text.contains("kubectl label node cp1 "));
-    assertThat(warnings.get(0)).contains("has not registered");
-    assertThat(warnings.get(1)).contains("has no program kubectl");
+    assertThat(shortfalls)
+        .hasSize(2)
+        .allMatch(one -> one.hint().contains("kubectl label node cp1 "));
+    assertThat(shortfalls.get(0).description()).contains("has not registered");
+    assertThat(shortfalls.get(1).description()).contains("has no program kubectl");
   }
 
   @Test
@@ -188,7 +192,7 @@ final class ControlPlaneRoleTest {
         new KubeadmConfigUpdate(
             machine, new InstallationFinder(machine).findMemberOrControlPlane(Optional.empty()));
 
-    assertThat(update.run().orElseThrow()).contains("it now has etcd.external");
+    assertThat(update.run().orElseThrow().text()).contains("it now has etcd.external");
 
     assertThat(
             api.kubectl(
@@ -198,8 +202,12 @@ final class ControlPlaneRoleTest {
     assertThat(update.run()).isEmpty();
   }
 
+  private void report(Remark remark) {
+    remark.reportTo(warnings::add, shortfalls::add);
+  }
+
   private void restoreRole(Duration timeout) throws InterruptedException {
-    new ControlPlaneRole(machine, DeletedNodes.NONE, warnings::add).restore(timeout);
+    new ControlPlaneRole(machine, DeletedNodes.NONE, this::report).restore(timeout);
   }
 
   private static String ofNode(String field) throws Exception {

@@ -38,22 +38,22 @@ public final class ControlPlaneRole {
   private final Machine machine;
   private final Kubectl kubectl;
   private final DeletedNodes deleted;
-  private final Consumer<String> warnings;
+  private final Consumer<Remark> remarks;
   private boolean restartedKubelet;
 
   /**
-   * @param warnings receives what was changed, and what is left for a person to do
+   * @param remarks receives what was changed, and what is left for a person to do
    */
-  public ControlPlaneRole(Machine machine, DeletedNodes deleted, Consumer<String> warnings) {
+  public ControlPlaneRole(Machine machine, DeletedNodes deleted, Consumer<Remark> remarks) {
     this.machine = machine;
     this.deleted = deleted;
     this.kubectl = new Kubectl(machine);
-    this.warnings = warnings;
+    this.remarks = remarks;
   }
 
   /**
    * Waits for the machine's Node, a minute at most, and marks it if it is new. Does nothing on a
-   * machine without a kubelet. The cluster works without the role, so a failure is only a warning.
+   * machine without a kubelet. The cluster works without the role, so a failure is only a remark.
    */
   public void restore(Duration timeout) throws InterruptedException {
     String name = machine.hostName();
@@ -64,17 +64,15 @@ public final class ControlPlaneRole {
         markIfNew(name, awaitNode(name, Comparators.min(timeout, LONGEST_WAIT)));
       }
     } catch (IOException | LodestoneException e) {
-      warnings.accept(
-          "cannot check the role of node "
-              + name
-              + ": "
-              + FailureText.reason(e)
-              + ". If 'kubectl get nodes' shows it without a role, run 'kubectl label node "
-              + name
-              + " "
-              + ROLE
-              + "=', and if the other control planes have the taint, "
-              + taintCommand(name));
+      remarks.accept(
+          Remark.undone(
+              "cannot check the role of node " + name + ": " + FailureText.reason(e),
+              "if 'kubectl get nodes' shows it without a role, run 'kubectl label node "
+                  + name
+                  + " "
+                  + ROLE
+                  + "=', and if the other control planes have the taint, "
+                  + taintCommand(name)));
     }
   }
 
@@ -119,21 +117,23 @@ public final class ControlPlaneRole {
       List<String> taints = common(others, other -> other.taints(SET_BY_KUBEADM::contains));
       kubectl.set("taint", name, taints);
       kubectl.set("label", name, common(others, other -> other.labels(SET_BY_KUBEADM::contains)));
-      warnings.accept(
-          "node "
-              + name
-              + " had lost its role; it is a control plane again, "
-              + (taints.isEmpty()
-                  ? "without the taint, which another control plane lacks too"
-                  : "with the taint of the others"));
+      remarks.accept(
+          Remark.fact(
+              "node "
+                  + name
+                  + " had lost its role; it is a control plane again, "
+                  + (taints.isEmpty()
+                      ? "without the taint, which another control plane lacks too"
+                      : "with the taint of the others")));
     } else if (createdAt(node).plus(NEW_NODE).isAfter(Instant.now())) {
       kubectl.set("label", name, List.of(ROLE + "="));
-      warnings.accept(
-          "node "
-              + name
-              + " had lost its role; it is a control plane again. No other one shows whether it"
-              + " had the taint: to keep workloads off it, run "
-              + taintCommand(name));
+      remarks.accept(
+          Remark.fact(
+              "node "
+                  + name
+                  + " had lost its role; it is a control plane again. No other one shows whether it"
+                  + " had the taint: to keep workloads off it, run "
+                  + taintCommand(name)));
     }
     restoreOwnMarks(name, node);
   }
@@ -149,22 +149,24 @@ public final class ControlPlaneRole {
       kubectl.set("taint", name, taints);
       kubectl.set("label", name, labels);
       if (!taints.isEmpty() || !labels.isEmpty()) {
-        warnings.accept(
-            "node "
-                + name
-                + " got the labels "
-                + labels
-                + " and taints "
-                + taints
-                + " from the backup");
+        remarks.accept(
+            Remark.fact(
+                "node "
+                    + name
+                    + " got the labels "
+                    + labels
+                    + " and taints "
+                    + taints
+                    + " from the backup"));
       }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
-      warnings.accept(
-          "cannot restore your own labels and taints of node "
-              + name
-              + ": "
-              + FailureText.reason(e)
-              + ". Set them with kubectl");
+      remarks.accept(
+          Remark.undone(
+              "cannot restore your own labels and taints of node "
+                  + name
+                  + ": "
+                  + FailureText.reason(e),
+              "set them with kubectl"));
     }
   }
 

@@ -26,7 +26,7 @@ public record KubeadmConfigUpdate(Machine machine, Installation installation) {
    * Returns what was changed, or is left to do. The cluster works without it, so this does not
    * fail.
    */
-  public Optional<String> run() throws IOException, InterruptedException {
+  public Optional<Remark> run() throws IOException, InterruptedException {
     Optional<ApiServer> server =
         ApiServer.of(machine, installation).filter(own -> own.service() instanceof StaticPod);
     if (server.isEmpty() || machine.find("/etc/kubernetes/admin.conf").isEmpty()) {
@@ -35,15 +35,15 @@ public record KubeadmConfigUpdate(Machine machine, Installation installation) {
     Map<String, String> flags = server.get().flags();
     for (int attempt = 1; ; attempt++) {
       try {
-        return update(flags);
+        return update(flags).map(Remark::fact);
       } catch (IOException | LodestoneException e) {
         if (attempt == ATTEMPTS || !machine.hasProgram("kubectl")) {
           return Optional.of(
-              "cannot check kubeadm-config: "
-                  + FailureText.reason(e)
-                  + ". If etcd has moved since the point, make its section etcd match --etcd-servers="
-                  + flags.get("etcd-servers")
-                  + " before the next upgrade: kubectl -n kube-system edit configmap kubeadm-config");
+              Remark.undone(
+                  "cannot check kubeadm-config: " + FailureText.reason(e),
+                  "if etcd has moved since the point, make its section etcd match --etcd-servers="
+                      + flags.get("etcd-servers")
+                      + " before the next upgrade: kubectl -n kube-system edit configmap kubeadm-config"));
         }
       }
       TimeUnit.SECONDS.sleep(2);
