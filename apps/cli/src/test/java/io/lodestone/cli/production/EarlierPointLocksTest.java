@@ -105,6 +105,29 @@ final class EarlierPointLocksTest {
     assertThat(etcd.etcdctl("get", "service")).contains("up");
   }
 
+  /** The operator restores into an empty cluster in this way too. */
+  @Test
+  void endsLeasesInRunningClusterThatIsLoadedThroughItsApi() throws Exception {
+    String former = grant(Duration.ofMinutes(10));
+    etcd.etcdctl("put", "leader", "former", "--lease=" + former);
+    long point = markAndBackUp();
+    String present = grant(Duration.ofMinutes(10));
+    etcd.etcdctl("put", "leader", "present", "--lease=" + present);
+    etcd.etcdctl("put", "lock", "taken", "--lease=" + present);
+    long unused = markAndBackUp();
+
+    try (EtcdCluster empty = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("new")).start()) {
+      backup.run(
+          "migrate cold",
+          "--at=" + point,
+          "--dir=" + folder.resolve("cold"),
+          "--endpoints=" + empty.endpoints().get(0));
+
+      assertThat(empty.etcdctl("lease", "list")).doesNotContain(former, present);
+      assertThat(empty.etcdctl("get", "--prefix", "l")).contains("present", "taken");
+    }
+  }
+
   /** Returns a time before etcd started again. */
   private Instant restore(long point, String... options) throws Exception {
     agent.kill();
