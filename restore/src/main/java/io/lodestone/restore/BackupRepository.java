@@ -390,7 +390,9 @@ public final class BackupRepository extends RestoreSource {
       throws IOException, InterruptedException {
     UserHistory users =
         new UserHistory(view, point.lineage(), point.revision(), point.leftOutRevisions());
-    return passwordsPlanned ? users.keptAsPlanned(passwordsDigest) : users.compare(listener);
+    return passwordsPlanned
+        ? users.keptAsPlanned(passwordsDigest)
+        : users.compare(listener.wantsUsers(), listener::usersCompared, listener::warning);
   }
 
   @Override

@@ -203,7 +203,8 @@ public final class RepositoryRecoverySource extends RecoverySource {
   RecoveryPlan.Point planUsers(RecoveryPlan.Point point) throws IOException, InterruptedException {
     UserHistory users =
         new UserHistory(repository(), lineageOf(point), point.revision(), point.lostRevisions());
-    return point.withKeptPasswords(users.compare(listener).digest());
+    return point.withKeptPasswords(
+        users.compare(listener.wantsUsers(), listener::usersCompared, listener::warning).digest());
   }
 
   @Override

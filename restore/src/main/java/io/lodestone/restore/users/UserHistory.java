@@ -9,12 +9,12 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.keys.KeyServiceUnavailableException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
-import io.lodestone.restore.RestoreListener;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads the users of a point and the present ones from a repository. That takes the beginning of
@@ -44,12 +44,7 @@ public final class UserHistory {
     if (digest.isEmpty()) {
       return Passwords.NONE;
     }
-    Passwords kept =
-        compare(
-            new RestoreListener() {
-              @Override
-              public void usersCompared(UserChanges shownInPlan) {}
-            });
+    Passwords kept = compare(false, shownInPlan -> {}, shownInPlan -> {});
     if (!kept.digest().equals(digest)) {
       throw new LodestoneException(
           "the password of a user with the root role has changed since the plan was made",
@@ -59,11 +54,17 @@ public final class UserHistory {
     return kept;
   }
 
-  /** Tells the listener what a restore does to the users, and returns the passwords that stay. */
-  public Passwords compare(RestoreListener listener) throws IOException, InterruptedException {
+  /**
+   * Reports what a restore does to the users, and returns the passwords that stay.
+   *
+   * @param evenIfNewest whether to report on the newest point, at which no user changes
+   */
+  public Passwords compare(
+      boolean evenIfNewest, Consumer<UserChanges> report, Consumer<String> warnings)
+      throws IOException, InterruptedException {
     Lineage inUse = inUse();
     boolean isNewest = leftOutRevisions == 0 && inUse.equals(lineage);
-    if (isNewest && !listener.wantsUsers()) {
+    if (isNewest && !evenIfNewest) {
       return Passwords.NONE;
     }
     RecordedUsers then;
@@ -74,9 +75,9 @@ public final class UserHistory {
       return Passwords.NONE; // A restore fails there too, and says why. A plan needs no contents.
     }
     Optional<UserChanges> changes =
-        (isNewest ? Optional.of(then) : presentUsers(inUse, then, listener))
+        (isNewest ? Optional.of(then) : presentUsers(inUse, then, warnings))
             .map(now -> new UserChanges(then, now));
-    changes.ifPresent(listener::usersCompared);
+    changes.ifPresent(report);
     return changes.map(UserChanges::keptPasswords).orElse(Passwords.NONE);
   }
 
@@ -93,14 +94,14 @@ public final class UserHistory {
   }
 
   private Optional<RecordedUsers> presentUsers(
-      Lineage inUse, RecordedUsers then, RestoreListener listener)
+      Lineage inUse, RecordedUsers then, Consumer<String> warnings)
       throws IOException, InterruptedException {
     try {
       return Optional.of(read(repository.source(inUse)));
     } catch (LodestoneException e) {
       requireLasting(e);
       if (!then.users().isEmpty()) {
-        listener.warning(
+        warnings.accept(
             "all users and passwords go back to the point, since the newest cannot be read: "
                 + FailureText.of(e));
       }
