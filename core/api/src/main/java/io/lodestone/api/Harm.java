@@ -33,19 +33,7 @@ public record Harm(Kind kind, String description, String alternative, List<Remed
     BACKUP_TAKEOVER,
 
     /** Members of the old cluster can join the new one. */
-    OLD_MEMBERS,
-
-    /** Two clients can hold one lock. */
-    UNSAFE_LOCKS,
-
-    /** Data that need a login or a certificate are served without one. */
-    OPEN_ACCESS,
-
-    /** Clients stay connected to a cluster that no longer gets the writes. */
-    CLIENTS_LEFT,
-
-    /** Keys of etcd's v2 API stay behind. */
-    V2_KEYS_LEFT;
+    OLD_MEMBERS;
 
     /** Returns the name that people type, such as {@code lost-writes}. */
     public String label() {

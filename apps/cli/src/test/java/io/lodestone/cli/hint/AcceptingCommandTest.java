@@ -11,12 +11,12 @@ class AcceptingCommandTest {
       List.of(
           new Harm(Harm.Kind.LOST_WRITES, "m1 is ahead", "start from it"),
           new Harm(Harm.Kind.LOST_WRITES, "m2 is ahead", "start from it"),
-          new Harm(Harm.Kind.UNSAFE_LOCKS, "a lock has moved", "drop it"));
+          new Harm(Harm.Kind.OLD_MEMBERS, "the token is the old one", "choose another"));
 
   @Test
   void quotesArgumentsAndNamesEachKindOnce() {
     assertThat(AcceptingCommand.of(List.of("recover", "--at", "5 minutes ago"), HARMS))
-        .isEqualTo("lodestone recover --at '5 minutes ago' --accept lost-writes,unsafe-locks");
+        .isEqualTo("lodestone recover --at '5 minutes ago' --accept lost-writes,old-members");
   }
 
   @Test

@@ -18,23 +18,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class QuestionsAcceptTest {
   private static final Harm WRITES = new Harm(Harm.Kind.LOST_WRITES, "m1 is ahead", "use it");
-  private static final Harm LOCKS = new Harm(Harm.Kind.UNSAFE_LOCKS, "a lock moved", "drop it");
+  private static final Harm TOKEN =
+      new Harm(Harm.Kind.OLD_MEMBERS, "the token is the old one", "choose another");
 
   private final StringWriter shown = new StringWriter();
 
   @Test
   void asksOnlyAboutHarmsThatAreNotAccepted() throws IOException {
     Consent consent =
-        questions("yes\n", true).accept(List.of(WRITES, LOCKS), Consent.to(Harm.Kind.LOST_WRITES));
+        questions("yes\n", true).accept(List.of(WRITES, TOKEN), Consent.to(Harm.Kind.LOST_WRITES));
 
-    assertThat(consent).isEqualTo(Consent.to(Harm.Kind.LOST_WRITES, Harm.Kind.UNSAFE_LOCKS));
-    assertThat(shown.toString()).contains("a lock moved").doesNotContain("m1 is ahead");
+    assertThat(consent).isEqualTo(Consent.to(Harm.Kind.LOST_WRITES, Harm.Kind.OLD_MEMBERS));
+    assertThat(shown.toString()).contains("the token is the old one").doesNotContain("m1 is ahead");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "\n", "y\n", "y\nno\n"})
   void refusesUnlessEachHarmIsAccepted(String answers) {
-    assertThatThrownBy(() -> questions(answers, true).accept(List.of(WRITES, LOCKS), Consent.NONE))
+    assertThatThrownBy(() -> questions(answers, true).accept(List.of(WRITES, TOKEN), Consent.NONE))
         .isInstanceOf(HarmNotAcceptedException.class);
   }
 
