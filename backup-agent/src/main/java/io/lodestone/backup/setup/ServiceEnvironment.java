@@ -2,6 +2,7 @@ package io.lodestone.backup.setup;
 
 import com.google.common.collect.Maps;
 import io.lodestone.restore.access.AgentVariables;
+import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.machine.systemd.InstalledAgent;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.FilePaths;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +33,13 @@ final class ServiceEnvironment {
   private ServiceEnvironment() {}
 
   /** Returns the variables of an agent's unit, except for the place of its Java. */
-  static Map<String, String> of(InstalledAgent agent) {
-    return AgentVariables.usable(agent.variables());
+  static Map<String, String> of(InstalledAgent agent) throws IOException {
+    Map<String, String> variables = new HashMap<>(agent.variables());
+    Path file = agent.settings().resolveSibling(AgentUnit.ENVIRONMENT);
+    if (Files.exists(file)) {
+      variables.putAll(AgentVariables.parse(Files.readString(file)));
+    }
+    return AgentVariables.usable(variables);
   }
 
   static String format(Map<String, String> variables) {
