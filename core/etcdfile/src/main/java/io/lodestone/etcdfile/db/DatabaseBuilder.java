@@ -17,6 +17,7 @@ import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.StreamOrder;
+import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.revisions.files.DiskReserve;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
@@ -62,6 +63,9 @@ public final class DatabaseBuilder implements AutoCloseable {
   private int beginnings;
   private boolean intact = true;
 
+  /** Whether the base came from a known cluster, rather than from a file. */
+  private boolean baseFromCluster;
+
   /** The file's size when it last had no compacted rows that the source did not store too. */
   private long compactBytes;
 
@@ -89,7 +93,8 @@ public final class DatabaseBuilder implements AutoCloseable {
     } else if (item instanceof Complete && inBase) {
       compactBytes = writer.sizeBytes();
       compactedTo = side.compaction().scheduled();
-    } else if (item instanceof BaseStart) {
+    } else if (item instanceof BaseStart base) {
+      baseFromCluster = !base.origin().equals(StreamOrigin.UNKNOWN);
       writer.close();
       side = new SideStateWriter();
       intact = true;
@@ -161,11 +166,14 @@ public final class DatabaseBuilder implements AutoCloseable {
     return complete;
   }
 
-  /** A base alone is no larger than the source was, even if a bump compacts its history. */
+  /**
+   * A cluster's base is no larger than that cluster was, even if a bump compacts its history. A
+   * snapshot file may be, since a restore may have written a whole log into it.
+   */
   private boolean mayHaveCompactedRows() {
     return rules.omitsCompacted()
         && (compactRevision() > compactedTo
-            || (rules.bumpRevisions() > 0 && isWellAbove(compactBytes)));
+            || (rules.bumpRevisions() > 0 && (!baseFromCluster || isWellAbove(compactBytes))));
   }
 
   private boolean isWellAbove(long bytes) {

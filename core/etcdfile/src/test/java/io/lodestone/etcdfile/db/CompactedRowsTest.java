@@ -71,6 +71,26 @@ final class CompactedRowsTest {
     return hashes;
   }
 
+  /** A recovery sends such a file to its machines, if the backup lacks the last compaction. */
+  @Test
+  void leavesOutHistoryOfSnapshotFileAfterBump() throws IOException {
+    KeyValue.Builder row = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("status"));
+    row.setValue(ByteString.copyFrom(new byte[100_000])).setCreateRevision(2);
+    List<StreamItem> items = new ArrayList<>();
+    items.add(new BaseStart(StreamOrigin.UNKNOWN, Instant.EPOCH, Reason.INITIAL));
+    items.add(Compaction.NEVER);
+    for (long revision = 2; revision <= 30; revision++) {
+      row.setModRevision(revision).setVersion(revision - 1);
+      items.add(RevisionRecord.put(new Revision(revision, 0), row.build()));
+    }
+    items.add(new Complete(30, Instant.EPOCH));
+
+    Path file =
+        write(items, new StoreImportOptions(LeasePolicy.FULL, 1000).omittingCompacted(), "db");
+
+    assertThat(Files.size(file)).isLessThan(200_000);
+  }
+
   @Test
   void boundsFileDuringLongLog() throws IOException {
     Path file = folder.resolve("db");
