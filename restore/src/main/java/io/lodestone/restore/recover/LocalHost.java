@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
+import io.lodestone.etcdfile.bolt.BoltFile;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.journal.JournalLocation;
@@ -446,9 +447,13 @@ final class LocalHost implements RecoveryHost {
   public boolean exceedsQuota() throws IOException, InterruptedException {
     Optional<BackendQuota> quota = member.quota();
     Path database = inUse().database();
-    return quota.isPresent()
-        && Files.exists(database)
-        && quota.get().isExceededBy(Files.size(database));
+    if (quota.isEmpty() || Files.notExists(database)) {
+      return false;
+    }
+    // A running member reserves space at the file's end, which the quota does not count.
+    try (BoltFile file = BoltFile.open(database)) {
+      return quota.get().isExceededBy(file.databaseBytes());
+    }
   }
 
   @Override
