@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.Compare;
+import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
@@ -61,6 +62,10 @@ record AppClient(Supplier<Channel> route) {
   @CanIgnoreReturnValue
   long put(String name, long lease) {
     return kv().put(putRequest(name, lease)).getHeader().getRevision();
+  }
+
+  void delete(String name) {
+    kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(key(name)).build());
   }
 
   /** Creates the key unless it exists, and returns the lease that it has afterwards. */

@@ -141,6 +141,16 @@ public final class Applications implements AutoCloseable {
     }
   }
 
+  /**
+   * Makes the lock's holder release it, and waits until another contender has it. Both keep their
+   * leases. If that takes too long, {@link #verify} fails.
+   */
+  public void handOverLock(Duration patience) throws InterruptedException {
+    expect("the lock has no holder", patience, lock::isSettled);
+    lock.askHolderToYield();
+    expect("no other client takes the released lock", patience, lock::isSettled);
+  }
+
   /** Sends all further calls to this channel, except those of {@link #addContenderAt}. */
   public void moveTo(Channel cluster) {
     route.set(cluster);

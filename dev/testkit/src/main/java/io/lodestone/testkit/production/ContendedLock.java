@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -19,6 +20,9 @@ final class ContendedLock {
 
   /** Until when each holder trusts its lock, by {@code nanoTime}. */
   private final Map<Contender, Long> trustedUntil = new ConcurrentHashMap<>();
+
+  /** The holder that has been asked to yield, until another client has taken the lock. */
+  private final Set<Contender> yielding = ConcurrentHashMap.newKeySet();
 
   ContendedLock(Duration ttl, Consumer<String> violations) {
     this.ttl = ttl;
@@ -44,6 +48,16 @@ final class ContendedLock {
     return copies;
   }
 
+  /** Makes the holder release the lock at its next step. It keeps its lease, as a session does. */
+  void askHolderToYield() {
+    yielding.addAll(trustedUntil.keySet());
+  }
+
+  /** Whether the lock has a holder that has not been asked to yield. */
+  boolean isSettled() {
+    return yielding.isEmpty() && holders() > 0;
+  }
+
   long holders() {
     long now = System.nanoTime();
     return trustedUntil.values().stream().filter(until -> until - now > 0).count();
@@ -64,11 +78,22 @@ final class ContendedLock {
         trustedUntil.remove(this);
         lease = client.grant(ttl);
       }
-      if (trustedUntil.containsKey(this) || client.putIfAbsent(KEY, lease) == lease) {
-        trustedUntil.put(this, sent + ttl.toNanos());
-        if (holders() > 1) {
-          violations.accept("two clients hold one lock");
+      if (yielding.contains(this)) {
+        if (trustedUntil.remove(this) != null) {
+          client.delete(KEY);
         }
+      } else if (trustedUntil.containsKey(this)) {
+        trust(sent);
+      } else if (client.putIfAbsent(KEY, lease) == lease) {
+        trust(sent);
+        yielding.clear();
+      }
+    }
+
+    private void trust(long renewalSent) {
+      trustedUntil.put(this, renewalSent + ttl.toNanos());
+      if (holders() > 1) {
+        violations.accept("two clients hold one lock");
       }
     }
   }
