@@ -97,6 +97,7 @@ final class RandomDisasterTest {
 
     suffer(disaster.loss());
     goBack(disaster, disaster.loss() == Loss.MISTAKE ? " --at " + point : "");
+    root = cluster.connectAs("root"); // A connection refuses a cluster with another id.
 
     assertThat(cluster.etcdctl("get /config")).contains("good");
     if (disaster.loss() == Loss.QUORUM && disaster.wayBack() == WayBack.RECOVER) {
