@@ -10,6 +10,7 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.StreamItem.SideState;
+import io.lodestone.revisions.digest.StateDigest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -142,7 +142,7 @@ final class BackupResumption {
     while (true) {
       String reason = "";
       try {
-        // A store takes its cluster id from its own flags.
+        // A store chooses its cluster id at its first start.
         long revision =
             source.backedUpSince(
                 plan.madeAt(), id -> overview.recoversStores() || id == plan.cluster().clusterId());

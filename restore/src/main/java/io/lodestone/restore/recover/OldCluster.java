@@ -139,7 +139,7 @@ public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boo
       PeerStatus status, RecoveryOverview overview, boolean othersFollow) {
     ClusterSpec cluster = overview.plan().cluster();
     if (!status.clusterId().isEmpty()) {
-      // A store takes its cluster id from its own flags.
+      // A store chooses its cluster id at its first start.
       return overview.recoversStores()
           ? status.revision() >= overview.plan().newRevision()
           : status.clusterId().equals(Long.toHexString(cluster.clusterId()));

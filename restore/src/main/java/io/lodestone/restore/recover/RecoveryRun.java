@@ -213,7 +213,7 @@ final class RecoveryRun {
     if (early) {
       history.get().recordStart(plan, time.now());
     }
-    // A store takes its cluster id from its own flags, so its agent records the succession.
+    // A store chooses its cluster id at its first start, so its agent records the succession.
     if (!isCopy && !planned.overview().recoversStores()) {
       long replaced =
           hosts.all().stream()

@@ -74,6 +74,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterMember implements RunningMember {
   private static final Logger log = LoggerFactory.getLogger(ClusterMember.class);
   private static final Duration TICK = Duration.ofMillis(250);
+  private static final Duration FOUNDERS_CHECK = Duration.ofSeconds(3);
   private static final long POLL_MILLIS = 10;
 
   /** After this time, a member that the others have not taken in yet logs that it still waits. */
@@ -213,6 +214,9 @@ final class ClusterMember implements RunningMember {
         openPorts();
       }
       tickRegularly();
+      if (awaitsFirstLeader()) {
+        watchOtherFounders();
+      }
       compareRegularly(corruption);
     } catch (IOException | RuntimeException e) {
       closeables.close();
@@ -480,6 +484,35 @@ final class ClusterMember implements RunningMember {
 
   private void tickRegularly() {
     PeriodicTasks.withFixedDelay(timer("store-cluster"), Duration.ZERO, TICK, this::tick);
+  }
+
+  /** Whether this member begins a cluster with others, and has never taken part in it. */
+  private boolean awaitsFirstLeader() {
+    return self.members().size() > 1
+        && consensus.leader() == 0
+        && members().stream().allMatch(member -> member.getClientURLsCount() == 0);
+  }
+
+  /** Stops this member if the others began with other data, since it would wait for ever. */
+  private void watchOtherFounders() {
+    ScheduledExecutorService timer = timer("store-founders");
+    Runnable check =
+        () -> {
+          try {
+            if (awaitsFirstLeader()) {
+              ExistingCluster.requirePossibleQuorum(config, self);
+            } else {
+              timer.shutdown();
+            }
+          } catch (LodestoneException e) {
+            timer.shutdown();
+            log.atError().addKeyValue("hint", e.hint()).log(e.getMessage());
+            environment.ended().accept(Optional.of(e));
+          } catch (IOException e) {
+            log.atWarn().setCause(e).log("cannot ask the other members for their cluster id");
+          }
+        };
+    PeriodicTasks.withFixedDelay(timer, FOUNDERS_CHECK, check);
   }
 
   private ScheduledExecutorService timer(String name) {

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 
 /**
  * Writes a revision stream as the data directory of a store. The store becomes the only member of a
- * new cluster. The flags of its first start determine the member and the cluster. Members and
+ * new cluster. Its first start determines the ids of the member and the cluster. Members and
  * alarms of the source are left out.
  *
  * <p>The directory is built next to its destination and appears there atomically at {@link

@@ -6,20 +6,30 @@ import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.server.cluster.MembersFile.Stored;
 import io.lodestone.server.config.StoreConfig;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StoreImportOptions;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.digest.StateDigest;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Determines from the flags to which cluster an empty data directory belongs, and which member of
- * this cluster it becomes. Stateless.
+ * Determines to which cluster a data directory belongs at its first start, and which member of this
+ * cluster it becomes. Stateless.
  */
 final class InitialMembership {
   private InitialMembership() {}
 
-  /** A new cluster's member, with the ids that etcd derives. */
-  static Stored ofNewCluster(StoreConfig config) {
+  /** A new cluster's member. With an empty data directory, it has the ids that etcd derives. */
+  static Stored ofNewCluster(StoreConfig config) throws IOException {
     ClusterSpec cluster =
         new ClusterSpec(
             config.clusterToken(),
@@ -45,7 +55,39 @@ final class InitialMembership {
             .findFirst()
             .orElseThrow()
             .getID();
-    return new Stored(cluster.clusterId(), localId, members);
+    return new Stored(clusterId(cluster, config.dataDir()), localId, members);
+  }
+
+  /**
+   * Raft assumes that all members begin with the same state, and never compares restored data. So
+   * those go into the cluster's id, which is also that of the Raft group. This keeps out members
+   * with other data, and those of the old cluster. A lone member has nobody to agree with.
+   */
+  private static long clusterId(ClusterSpec cluster, Path dataDir) throws IOException {
+    if (!Files.exists(new DataDirectory(dataDir).engine())) {
+      return cluster.clusterId();
+    }
+    if (cluster.members().size() == 1) {
+      return randomClusterId();
+    }
+    return new ClusterSpec(cluster.token() + "/" + digest(dataDir), cluster.members()).clusterId();
+  }
+
+  private static String digest(Path dataDir) throws IOException {
+    StateDigest digest = new StateDigest();
+    try (RevisionStream stream = new DataDirectorySource(dataDir).openAtBase(Reason.INITIAL)) {
+      for (StreamItem item = stream.next(); !(item instanceof End); item = stream.next()) {
+        digest.add(item);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while reading the data in " + dataDir);
+    }
+    return digest.finish(StoreImportOptions.EXACT);
+  }
+
+  private static long randomClusterId() {
+    return new SecureRandom().nextLong(1, Long.MAX_VALUE);
   }
 
   /**
@@ -59,8 +101,7 @@ final class InitialMembership {
             .addAllPeerURLs(
                 config.advertisePeerUrls().stream().map(URI::toString).sorted().toList())
             .build();
-    long clusterId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-    return new Stored(clusterId, replicaId, List.of(published(self, config)));
+    return new Stored(randomClusterId(), replicaId, List.of(published(self, config)));
   }
 
   /** Fails if the advertised URLs do not match the initial cluster; the message is etcd's. */

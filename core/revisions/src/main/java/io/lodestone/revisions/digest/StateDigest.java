@@ -1,4 +1,4 @@
-package io.lodestone.restore;
+package io.lodestone.revisions.digest;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * thread.
  */
 @NullMarked
-final class StateDigest {
+public final class StateDigest {
   private final Hasher hasher = Hashing.murmur3_128().newHasher();
   private final Map<Long, Long> grantedTtlSeconds = new TreeMap<>();
   private final Map<ByteString, ByteString> users = byName();
@@ -33,7 +33,7 @@ final class StateDigest {
   private long compacted = Compaction.NEVER.scheduled();
   private long revision;
 
-  void add(StreamItem item) {
+  public void add(StreamItem item) {
     if (item instanceof RevisionRecord row) {
       hasher.putLong(row.main()).putLong(row.revision().sub()).putBoolean(row.tombstone());
       put(row.value());
@@ -55,7 +55,7 @@ final class StateDigest {
   }
 
   /** Returns the digest in hex. Call it once, after the last item. */
-  String finish(StoreImportOptions rules) {
+  public String finish(StoreImportOptions rules) {
     long start = rules.startRevision(revision);
     hasher.putLong(start).putLong(rules.bumpRevisions() > 0 ? start : compacted);
     hasher.putUnencodedChars(rules.leases().name()).putInt(grantedTtlSeconds.size());
