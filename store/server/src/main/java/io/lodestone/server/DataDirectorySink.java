@@ -17,8 +17,8 @@ import java.nio.file.Path;
 
 /**
  * Writes a revision stream as the data directory of a store. The store becomes the only member of a
- * new cluster. Its first start determines the ids of the member and the cluster. Members and
- * alarms of the source are left out.
+ * new cluster. Its first start determines the ids of the member and the cluster. Members and alarms
+ * of the source are left out.
  *
  * <p>The directory is built next to its destination and appears there atomically at {@link
  * #commit}, which can be called only once. If the destination exists already, such as the root of a

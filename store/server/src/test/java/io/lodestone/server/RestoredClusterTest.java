@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.ports.CloseStack;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.cluster.MembersFile;

@@ -18,6 +18,7 @@ import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.ProgramRunner;
+import io.lodestone.server.EmbeddedStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -225,6 +226,28 @@ final class OneClusterTest {
 
     assertThat(backup.locate(RecoveryTarget.NEWEST, Assertions::fail).revision())
         .isEqualTo(1_000_004);
+  }
+
+  @Test
+  void continuesBackupOfRestoredStoreUnderItsNewId() throws Exception {
+    writeToStoreAndBackUp(folder.resolve("old"), "first", "second");
+    Cli.run("restore", repository(), "--at=2", "--store-dir=" + folder.resolve("new")).succeeded();
+
+    writeToStoreAndBackUp(folder.resolve("new"), "third");
+
+    BackupRepository backup = RestoreSource.repository(folder.resolve("repository").toString());
+    assertThat(backup.locate(RecoveryTarget.NEWEST, Assertions::fail).revision())
+        .isEqualTo(1_000_004);
+  }
+
+  private void writeToStoreAndBackUp(Path dataDir, String... keys) throws Exception {
+    try (EmbeddedStore store = EmbeddedStore.builder().dataDir(dataDir).start()) {
+      String endpoints = "--endpoints=" + store.endpoint();
+      for (String key : keys) {
+        Cli.run("ctl", "put", key, "value", endpoints).succeeded();
+      }
+      Cli.run("backup", "snapshot", endpoints, repository()).succeeded();
+    }
   }
 
   private EtcdCluster.Plan plan(String name, int members) {
