@@ -419,6 +419,9 @@ spec:
                   bumpRevisions:
                     description: How many revisions the new cluster skips.
                     type: integer
+                  endAllLeases:
+                    description: True if all leases end except those of Kubernetes.
+                    type: boolean
                   leftOutRevisions:
                     description: How many later revisions that lineage had.
                     type: integer

@@ -34,6 +34,8 @@ import io.lodestone.operator.restore.LocalWorker;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.users.RecordedUsers;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -82,6 +84,9 @@ final class RestoredVolumesTest {
    */
   private static long point;
 
+  /** The lease of a lock that keeps its holder as far as the backup knows. */
+  private static String bystander;
+
   private final List<LocalWorker> workers = new ArrayList<>();
 
   @BeforeAll
@@ -99,6 +104,8 @@ final class RestoredVolumesTest {
     cluster.kubectl("create secret generic second --from-literal=password=second");
     declare("EtcdCluster", "source", "endpoints: ['" + source.endpoints().get(0) + "']");
     declareBackup("source", "source");
+    bystander = source.etcdctl("lease", "grant", "3600").split(" ", 3)[1];
+    source.etcdctl("put", "other-lock", "held", "--lease=" + bystander);
     point = electLeader();
     awaitDurable(point);
     awaitDurable(electLeader());
@@ -295,6 +302,7 @@ final class RestoredVolumesTest {
         .containsExactly(new ChangedHolder("leader", "taken over"));
     awaitWarning("earlier", "HoldersChanged");
     assertVolumesHaveTheExpectedHash("earlier", point + 1);
+    assertThat(leases("earlier")).hasSize(2).doesNotContain(Long.parseLong(bystander, 16));
 
     scale("earlier", 0);
 
@@ -590,6 +598,18 @@ final class RestoredVolumesTest {
                     HashKv.of(data.rows(), expected.compactRevision(), revision).hash()));
       }
     }
+  }
+
+  private static List<Long> leases(String name) throws Exception {
+    List<Long> leases = new ArrayList<>();
+    try (RevisionStream state = restored(name, 0).exactly().openForNewCluster()) {
+      for (StreamItem item = state.next(); !(item instanceof StreamItem.End); item = state.next()) {
+        if (item instanceof StreamItem.LeaseState lease) {
+          leases.add(lease.id().value());
+        }
+      }
+    }
+    return leases;
   }
 
   /** Declares a StatefulSet of two members with old data, and an EtcdCluster of the same name. */

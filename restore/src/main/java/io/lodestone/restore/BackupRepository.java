@@ -72,6 +72,7 @@ public final class BackupRepository extends RestoreSource {
   private Optional<ConfiguredCluster> cluster = Optional.empty();
   private Optional<String> second = Optional.empty();
   private Optional<Complete> earlierEnd = Optional.empty();
+  private Optional<Boolean> endsAllLeases = Optional.empty();
   private int objectsAhead = DEFAULT_OBJECTS_AHEAD;
   private boolean recording = true;
   private UnaryOperator<SnapshotArchive> archives = UnaryOperator.identity();
@@ -113,6 +114,15 @@ public final class BackupRepository extends RestoreSource {
   @Internal
   public BackupRepository endingAt(long revision) {
     return endingWith(new Complete(revision, Instant.MAX));
+  }
+
+  /**
+   * Says whether a full restore ends all leases except those of Kubernetes, as a plan has decided
+   * for all members. Otherwise it does if the point's lineage {@linkplain #isReplaced is replaced}.
+   */
+  @Internal
+  public BackupRepository endingAllLeases(boolean planned) {
+    return with(copy -> copy.endsAllLeases = Optional.of(planned));
   }
 
   /**
@@ -254,6 +264,20 @@ public final class BackupRepository extends RestoreSource {
     }
   }
 
+  /** Returns whether the backup continues in later lineages than that of the point. */
+  @Internal
+  public boolean isReplaced(BackupPoint point) throws IOException {
+    try (Repository repository = open(openStore(), warning -> {})) {
+      return LaterLineages.exist(repository, point.lineage());
+    }
+  }
+
+  private boolean endsAllLeases(Repository repository, BackupPoint point) throws IOException {
+    return endsAllLeases.isPresent()
+        ? endsAllLeases.get()
+        : LaterLineages.exist(repository, point.lineage());
+  }
+
   /** Whether a point is in the history of a running cluster, or of one that it has replaced. */
   boolean isBackupOf(EtcdConnection running, BackupPoint point) throws IOException {
     try (Repository repository = open(openStore(), warning -> {})) {
@@ -280,10 +304,12 @@ public final class BackupRepository extends RestoreSource {
       return Optional.empty(); // The caller has planned for all members.
     }
     try (Repository repository = open(openStore(), warnings)) {
-      BackupPoint found = locate(repository.forReport(), point);
+      Repository view = repository.forReport();
+      BackupPoint found = locate(view, point);
+      boolean endsAll = endsAllLeases(view, found);
       UsedRevisions used = repository.source(found.lineage()).usedRevisions();
       return Optional.of(
-          new MemberRound.Choice(member, bump, point, found, used, Instant.now(), warnings)
+          new MemberRound.Choice(member, bump, point, found, endsAll, used, Instant.now(), warnings)
               .choose());
     } catch (NotARepositoryException e) {
       return Optional.empty();
@@ -534,6 +560,7 @@ public final class BackupRepository extends RestoreSource {
     copy.cluster = cluster;
     copy.second = second;
     copy.earlierEnd = earlierEnd;
+    copy.endsAllLeases = endsAllLeases;
     copy.objectsAhead = objectsAhead;
     copy.recording = recording;
     copy.archives = archives;
@@ -617,16 +644,25 @@ public final class BackupRepository extends RestoreSource {
     }
 
     @Override
-    public Optional<LeaseEndingStream.Decision> leaseDecision(Consumer<String> warnings) {
-      return laterLog(warnings)
-          .filter(LaterLog::hasLaterRevisions)
-          .map(LeaseEndingStream.Decision.class::cast);
+    public Optional<LeaseEndingStream.Decision> leaseDecision(Consumer<String> warnings)
+        throws IOException {
+      Optional<LaterLog> later = laterLog(warnings).filter(LaterLog::hasLaterRevisions);
+      if (!endsAllLeases(cachedView, point)) {
+        return later.map(LeaseEndingStream.Decision.class::cast);
+      }
+      return Optional.of(
+          later.isPresent() ? later.get()::endAll : holders -> Optional.of(holders.endAll()));
     }
 
-    /** Without recording, the process that has chosen the point has warned already. */
+    /**
+     * Without recording, the process that has chosen the point has warned already. A lineage that
+     * has begun since the first member of a round was restored is usually the new cluster's own.
+     */
     @Override
     public Optional<String> laterLineages() {
-      return recording ? LaterLineages.warning(cachedView, point.lineage()) : Optional.empty();
+      return recording && endsAllLeases.orElse(true)
+          ? LaterLineages.warning(cachedView, point.lineage())
+          : Optional.empty();
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * different data apart. Immutable.
  *
  * @param end the mark up to which the lineage is read; empty if its end is unknown
+ * @param endsAllLeases whether the lineage had been replaced when the round began
  * @param peers the records of the members that this one joins
  */
 @NullMarked
@@ -34,6 +35,7 @@ record MemberRound(
     long revision,
     long startRevision,
     Optional<Complete> end,
+    boolean endsAllLeases,
     List<ClusterStart> peers) {
   /** How long the newest point of an earlier member counts as the newest for the next one. */
   private static final Duration RECENT = Duration.ofMinutes(15);
@@ -44,7 +46,8 @@ record MemberRound(
 
   /** Returns a restore that reads from the same repository what all members of this round read. */
   Restore pin(Restore restore) {
-    BackupRepository named = ((BackupRepository) restore.source()).withLineage(lineage);
+    BackupRepository named =
+        ((BackupRepository) restore.source()).withLineage(lineage).endingAllLeases(endsAllLeases);
     return restore.withSource(end.map(named::endingWith).orElse(named)).at(revision);
   }
 
@@ -66,7 +69,13 @@ record MemberRound(
         startRevision,
         Optional.of(Long.toHexString(clusterId)),
         List.of(member(target)),
-        Optional.of(new ClusterStart.Round(spec(target), number, now, end)));
+        Optional.of(
+            new ClusterStart.Round(
+                spec(target),
+                number,
+                now,
+                end,
+                endsAllLeases ? Optional.of(true) : Optional.empty())));
   }
 
   private static String spec(DataDirectories target) {
@@ -89,12 +98,14 @@ record MemberRound(
    * Decides whether a member joins the latest round or begins the next.
    *
    * @param point what {@code asked} means now
+   * @param endsAllLeases what a new round would do
    */
   record Choice(
       DataDirectories target,
       RevisionBump bump,
       RecoveryTarget asked,
       BackupPoint point,
+      boolean endsAllLeases,
       UsedRevisions used,
       Instant now,
       Consumer<String> warnings) {
@@ -153,6 +164,7 @@ record MemberRound(
           point.revision(),
           new StartRevision(point, used, warnings).forMember(bump),
           end(),
+          endsAllLeases,
           List.of());
     }
 
@@ -160,7 +172,14 @@ record MemberRound(
       long start =
           bump.isAuto() ? peer.startRevision() : Math.addExact(peer.revision(), bump.revisions(0));
       return new MemberRound(
-          target, round(peer).number(), peer.lineage(), peer.revision(), start, end, peers);
+          target,
+          round(peer).number(),
+          peer.lineage(),
+          peer.revision(),
+          start,
+          end,
+          round(peer).endAllLeases().orElse(false),
+          peers);
     }
 
     /**

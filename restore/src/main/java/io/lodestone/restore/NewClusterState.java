@@ -23,7 +23,7 @@ final class NewClusterState {
   private final Optional<LeaseEndingStream.Decision> decision;
   private Optional<HolderChanges> changes = Optional.of(HolderChanges.NONE);
 
-  NewClusterState(OpenedSource source, Restore restore) {
+  NewClusterState(OpenedSource source, Restore restore) throws IOException {
     this.source = source;
     this.rules = restore.leaseRules();
     this.listener = restore.listener();

@@ -56,7 +56,8 @@ final class OpenedSource implements RevisionStream {
     }
 
     /** Returns empty if the source certainly has nothing after the point. */
-    default Optional<LeaseEndingStream.Decision> leaseDecision(Consumer<String> warnings) {
+    default Optional<LeaseEndingStream.Decision> leaseDecision(Consumer<String> warnings)
+        throws IOException {
       return Optional.empty();
     }
 
@@ -116,7 +117,7 @@ final class OpenedSource implements RevisionStream {
   }
 
   /** Returns what tells which leases end, if the source may have revisions after the point. */
-  Optional<LeaseEndingStream.Decision> leaseDecision() {
+  Optional<LeaseEndingStream.Decision> leaseDecision() throws IOException {
     return owner.leaseDecision(listener::warning);
   }
 

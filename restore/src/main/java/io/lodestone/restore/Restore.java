@@ -237,8 +237,14 @@ public final class Restore {
    */
   public RevisionStream openForNewCluster() throws IOException, InterruptedException {
     OpenedSource opened = open(Optional.empty());
-    opened.recordRestore();
-    return new NewClusterState(opened, this).open();
+    try {
+      NewClusterState state = new NewClusterState(opened, this);
+      opened.recordRestore();
+      return state.open();
+    } catch (IOException | RuntimeException e) {
+      opened.close();
+      throw e;
+    }
   }
 
   /**

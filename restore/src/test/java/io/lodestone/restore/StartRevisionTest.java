@@ -40,6 +40,7 @@ final class StartRevisionTest {
                 bump,
                 asked,
                 point(asked.revision().orElse(newest)),
+                false,
                 new UsedRevisions(backedUp, starts),
                 now,
                 warnings::add)

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.lodestone.revisions.StreamItem.Complete;
 import java.time.Instant;
 import java.util.List;
@@ -31,8 +32,14 @@ public record ClusterStart(
    * @param number counts the clusters that were restored with this {@code spec}, from 1
    * @param at when this member was complete
    * @param end the mark up to which the lineage was read
+   * @param endAllLeases true if all leases have ended, and otherwise absent
    */
-  public record Round(String spec, long number, Instant at, Optional<Complete> end) {
+  public record Round(
+      String spec,
+      long number,
+      Instant at,
+      Optional<Complete> end,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> endAllLeases) {
     public Round {
       Objects.requireNonNull(spec);
       Objects.requireNonNull(at);

@@ -3,6 +3,7 @@ package io.lodestone.repository;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
+import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -35,21 +36,37 @@ public final class LaterLineages {
         : Optional.of(
             "the cluster was replaced after this point, and its backup continues in "
                 + String.join(" and ", ends)
-                + ". Those writes are left out too, but are not counted, and locks may have"
-                + " changed their holder in them");
+                + ". Those writes are left out too, but are not counted. Locks may have"
+                + " changed their holder in them, so all leases end except those of Kubernetes");
   }
 
-  private static List<String> endsOfSuccessors(Repository repository, Lineage restored)
+  /**
+   * Returns whether another lineage has taken the place of this one. Damage that leaves this open
+   * counts as yes. Fails if the store is out of reach.
+   */
+  public static boolean exist(Repository repository, Lineage restored) throws IOException {
+    try {
+      return !successors(repository, restored).isEmpty();
+    } catch (UnreachableStoreException e) {
+      throw e;
+    } catch (LodestoneException e) {
+      return true;
+    }
+  }
+
+  private static List<Lineage> successors(Repository repository, Lineage restored)
       throws IOException {
     if (repository.lineages().size() <= 1) {
       return List.of();
     }
     List<Lineage> inUse = repository.successions().inUse(restored);
-    if (inUse.contains(restored)) {
-      return List.of();
-    }
+    return inUse.contains(restored) ? List.of() : inUse;
+  }
+
+  private static List<String> endsOfSuccessors(Repository repository, Lineage restored)
+      throws IOException {
     List<String> ends = new ArrayList<>();
-    for (Lineage later : inUse) {
+    for (Lineage later : successors(repository, restored)) {
       ends.add("lineage " + later + repository.tail(later).map(LaterLineages::upTo).orElse(""));
     }
     return ends;

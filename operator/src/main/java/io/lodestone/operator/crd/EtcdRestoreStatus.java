@@ -97,8 +97,9 @@ public final class EtcdRestoreStatus extends ResourceStatus {
       @JsonPropertyDescription("How many later revisions that lineage had.") long leftOutRevisions,
       @JsonPropertyDescription("How many revisions the new cluster skips.")
           Optional<Long> bumpRevisions,
-      @JsonPropertyDescription("A time at which the cluster had that state.")
-          Optional<String> time) {}
+      @JsonPropertyDescription("A time at which the cluster had that state.") Optional<String> time,
+      @JsonPropertyDescription("True if all leases end except those of Kubernetes.")
+          Optional<Boolean> endAllLeases) {}
 
   /** What members must answer to HashKV. */
   public record ExpectedHash(

@@ -6,6 +6,7 @@ import io.lodestone.concurrent.Scheduler;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
+import io.lodestone.operator.crd.EtcdRestoreSpec.ReplacePolicy;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.operator.crd.RestoreResource;
@@ -103,16 +104,25 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
         records && spec.volumes().filter(EtcdRestoreSpec.IntoVolumes::bumpRevision).isPresent()
             ? Optional.of(source.reserveBump(found, warnings::add))
             : Optional.empty();
+    boolean endsAll = spec.keys().isEmpty() && (replacesRunning() || source.isReplaced(found));
     return new Found(
         new RestorePoint(
             found.lineage().toString(),
             found.revision(),
             found.leftOutRevisions(),
             bump,
-            Optional.of(time)),
+            Optional.of(time),
+            endsAll ? Optional.of(true) : Optional.empty()),
         warnings,
         holders(source, found),
         Optional.empty());
+  }
+
+  /** Such a cluster goes on after the plan, so any of its locks may change its holder. */
+  private boolean replacesRunning() {
+    return spec.volumes()
+        .flatMap(EtcdRestoreSpec.IntoVolumes::replace)
+        .equals(Optional.of(ReplacePolicy.ALWAYS));
   }
 
   /** The same, and watches whether an agent still confirms the backup's cluster. */

@@ -63,6 +63,7 @@ public record RestoreWorker(JobChannel job) {
           RestorePoints.source(settings)
               .withLineage(task.point().lineage())
               .endingAt(task.point().revision() + task.point().leftOutRevisions())
+              .endingAllLeases(task.point().endAllLeases().orElse(false))
               .withoutRecording();
       Restore restore = Restore.from(backup).at(task.point().revision());
       new RestoreAttempt(job, progress, restore, mounts, work.path()).run(task);

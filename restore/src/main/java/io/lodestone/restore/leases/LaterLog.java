@@ -96,8 +96,19 @@ public final class LaterLog implements LeaseLookup, LeaseEndingStream.Decision {
   @Override
   public Optional<LeaseEndings> decide(LeaseHolders point)
       throws IOException, InterruptedException {
+    return decide(point, false);
+  }
+
+  /** Like {@link #decide}, and ends all other leases too. */
+  public Optional<LeaseEndings> endAll(LeaseHolders point)
+      throws IOException, InterruptedException {
+    return decide(point, true);
+  }
+
+  private Optional<LeaseEndings> decide(LeaseHolders point, boolean endsAll)
+      throws IOException, InterruptedException {
     try (RevisionStream later = lineage.endingWith(end).openFromStateAt(revision)) {
-      return Optional.of(point.endChanged(later));
+      return Optional.of(endsAll ? point.endChangedAndOthers(later) : point.endChanged(later));
     } catch (IOException
         | UncheckedIOException
         | UnreachableStoreException

@@ -281,7 +281,8 @@ final class EarlierPlans {
               + "); on the other machines, specify lineage "
               + plan.point().lineage().orElseThrow()
               + " and revision "
-              + plan.point().revision());
+              + plan.point().revision()
+              + (plan.point().endsAllLeases() ? ", and the same other options" : ""));
     }
     if (refused) {
       throw new LodestoneException(

@@ -93,6 +93,8 @@ public record RecoveryPlan(
    * @param keptPasswords the digest of the present passwords that replace those of this state
    * @param endLeases true if the leases end whose keys changed their holder in the lost revisions;
    *     absent in the plans of earlier releases, which may have written some members already
+   * @param endAllLeases true if the other leases end too, since the cluster has gone on beyond the
+   *     lost revisions, or may do so; otherwise absent
    */
   public record Point(
       String source,
@@ -102,7 +104,8 @@ public record RecoveryPlan(
       long lostRevisions,
       Instant knownUntil,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> keptPasswords,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> endLeases) {
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> endLeases,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> endAllLeases) {
     /** A state with its own passwords. */
     public Point(
         String source,
@@ -119,25 +122,53 @@ public record RecoveryPlan(
           lostRevisions,
           knownUntil,
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
     Point withKeptPasswords(Optional<String> digest) {
       return new Point(
-          source, lineage, revision, stateAt, lostRevisions, knownUntil, digest, endLeases);
+          source,
+          lineage,
+          revision,
+          stateAt,
+          lostRevisions,
+          knownUntil,
+          digest,
+          endLeases,
+          endAllLeases);
     }
 
-    /** Returns this point as a new plan has it. */
-    Point inPlan(boolean dropsLeasedKeys) {
+    /**
+     * Returns this point as a new plan has it.
+     *
+     * @param holdersUnknown whether locks may change their holder after the lost revisions
+     */
+    Point inPlan(boolean dropsLeasedKeys, boolean holdersUnknown) {
       Optional<Boolean> ends =
-          lostRevisions > 0 && !dropsLeasedKeys ? Optional.of(true) : Optional.empty();
+          (lostRevisions > 0 || holdersUnknown) && !dropsLeasedKeys
+              ? Optional.of(true)
+              : Optional.empty();
       return new Point(
-          source, lineage, revision, stateAt, lostRevisions, knownUntil, keptPasswords, ends);
+          source,
+          lineage,
+          revision,
+          stateAt,
+          lostRevisions,
+          knownUntil,
+          keptPasswords,
+          ends,
+          ends.filter(any -> holdersUnknown));
     }
 
     @Internal
     public boolean endsLeases() {
       return endLeases.orElse(false);
+    }
+
+    @Internal
+    public boolean endsAllLeases() {
+      return endAllLeases.orElse(false);
     }
 
     /** The mark up to which all members compare the holders of leased keys, if they do. */
@@ -181,6 +212,7 @@ public record RecoveryPlan(
             + newRevision
             + point.keptPasswords().map(digest -> "-" + digest).orElse("")
             + point.endOfLostRevisions().map(end -> "-until-" + end.revision()).orElse("")
+            + (point.endsAllLeases() ? "-all" : "")
             + (raisesRaftIndex() ? "-raised" : "")
             + (dropsLeasedKeys() ? "-unleased" : ""),
         members);

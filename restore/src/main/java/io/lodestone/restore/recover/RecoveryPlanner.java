@@ -237,7 +237,7 @@ public final class RecoveryPlanner {
         new RecoveryPlan(
             hosts.time().now(),
             request.askedAs(),
-            point.inPlan(drops),
+            point.inPlan(drops, areHoldersUnknown(request, point)),
             newRevision(offer, old, wholeCluster),
             members,
             drops ? Optional.of(true) : Optional.empty(),
@@ -264,6 +264,17 @@ public final class RecoveryPlanner {
     return new Planned(overview, source, earlier, request.replacesRunning(), guard, lostWrites);
   }
 
+  /**
+   * Holders are compared only within the point's lineage, and only as far as it is backed up now. A
+   * cluster that is replaced while it runs goes on until its members are stopped. No later check
+   * could help: if its clients take leases all the time, every plan would be out of date.
+   */
+  private boolean areHoldersUnknown(Request request, RecoveryPlan.Point point) throws IOException {
+    return surveyor.undoes().isEmpty()
+        && point.lineage().isPresent()
+        && (request.replacesRunning() || source.isReplaced(point));
+  }
+
   private static boolean canStandFor(RecoveryPlan earlier, RecoveryPlan fresh) {
     return earlier.point().lineage().isPresent()
         && fresh.point().endOfBackup().stream()
@@ -274,6 +285,7 @@ public final class RecoveryPlanner {
             .endOfLostRevisions()
             .map(Complete::revision)
             .equals(fresh.point().endOfLostRevisions().map(Complete::revision))
+        && earlier.point().endsAllLeases() == fresh.point().endsAllLeases()
         && earlier.members().equals(fresh.members())
         && earlier.dropsLeasedKeys() == fresh.dropsLeasedKeys()
         && earlier.newRevision() >= fresh.newRevision();

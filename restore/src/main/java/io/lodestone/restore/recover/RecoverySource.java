@@ -178,6 +178,11 @@ public abstract class RecoverySource implements AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns whether the backup continues in later lineages than that of the point. */
+  boolean isReplaced(RecoveryPlan.Point point) throws IOException {
+    return false;
+  }
+
   /** The moments that a person may choose from; none if there is no choice. */
   List<RecoveryMoment> moments() throws IOException, InterruptedException {
     return List.of();

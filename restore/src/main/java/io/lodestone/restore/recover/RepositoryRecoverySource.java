@@ -233,6 +233,11 @@ public final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
+  boolean isReplaced(RecoveryPlan.Point point) throws IOException {
+    return LaterLineages.exist(repository(), lineageOf(point));
+  }
+
+  @Override
   public Offer offer(RecoveryTarget target) throws IOException, InterruptedException {
     return offer(resolver().toRestore(target), target);
   }
@@ -301,7 +306,8 @@ public final class RepositoryRecoverySource extends RecoverySource {
                     tail.revision() - point.revision(),
                     tail.at(),
                     point.keptPasswords(),
-                    point.endLeases()))
+                    point.endLeases(),
+                    point.endAllLeases()))
         .orElse(point);
   }
 
@@ -395,6 +401,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
             .withKeyset(location.keyset())
             .withLineage(point.lineage().orElseThrow())
             .withPlannedPasswords(point.keptPasswords())
+            .endingAllLeases(point.endsAllLeases())
             .withoutRecording();
     backup =
         point.endOfBackup().or(point::endOfLostRevisions).map(backup::endingWith).orElse(backup);

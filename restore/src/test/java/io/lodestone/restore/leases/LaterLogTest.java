@@ -122,7 +122,15 @@ final class LaterLogTest {
     Restore source = Restore.from(RestoreSource.repository(folder.toString()));
     RecoveryPlan.Point point =
         new RecoveryPlan.Point(
-            "", Optional.empty(), 2, NOON, 2, NOON, Optional.empty(), Optional.of(true));
+            "",
+            Optional.empty(),
+            2,
+            NOON,
+            2,
+            NOON,
+            Optional.empty(),
+            Optional.of(true),
+            Optional.empty());
     Path file = sent.resolve("point.db");
     PointData.in(source, point).restore().into(RestoreTarget.snapshotFile(file)).run();
 

@@ -368,16 +368,8 @@ final class RecoveryTest {
 
   /** Gives the lock one holder at revision 4 and another at 5. Returns their leases. */
   private List<String> backUpTakeover() throws Exception {
-    List<String> leases = new ArrayList<>();
-    for (String holder : List.of("first", "second")) {
-      String lease = etcdctl("lease", "grant", "600").split(" ", -1)[1];
-      etcdctl("put", "lock", holder, "--lease=" + lease);
-      leases.add(lease);
-    }
-    etcdctl("snapshot", "save", folder.resolve("later.db").toString());
-    try (Repository repository = openBackup()) {
-      SnapshotImport.of(List.of(folder.resolve("later.db").toString())).into(repository);
-    }
+    List<String> leases = List.of(takeLock("first"), takeLock("second"));
+    backUp("later.db");
     return leases;
   }
 
@@ -398,6 +390,84 @@ final class RecoveryTest {
     assertThat(members.get(0).proof().flatMap(HashProof::hash)).isPresent();
     assertThat(etcdctl("lease", "list")).contains("found 1 leases").doesNotContain(leases);
     assertThat(etcdctl("get", "lock")).contains("second");
+  }
+
+  @Test
+  @Tag("ci")
+  void endsLeaseOfLockThatChangesItsHolderAfterThePlan() throws Exception {
+    String former = takeLock("former");
+    backUp("locked.db");
+    long point = revision();
+    etcdctl("put", "mistake", "");
+    backUp("mistake.db");
+
+    try (Recovery recovery =
+        fromBackup().at(RecoveryTarget.of(point), "" + point).replacingRunningCluster()) {
+      assertThat(recovery.holderChanges().orElseThrow().count()).isZero();
+      etcdctl("lease", "revoke", former);
+      String unused = takeLock("present");
+      assertThat(recovery.run().get(0).proof().flatMap(HashProof::hash)).isPresent();
+    }
+
+    assertThat(etcdctl("lease", "list")).contains("found 1 leases").doesNotContain(former);
+    awaitKeys("early", "late", "lock");
+  }
+
+  @Test
+  @Tag("ci")
+  void endsLeasesOnlyAtPointOfReplacedLineage() throws Exception {
+    String former = takeLock("former");
+    backUp("locked.db");
+    long point = revision();
+    systemctl("stop");
+    run(withDefaults());
+    assertThat(etcdctl("lease", "list")).contains(former);
+    etcdctl("lease", "revoke", former);
+    String present = takeLock("present");
+    backUpUnderClusterId();
+    systemctl("stop");
+
+    List<RecoveredMember> members = run(withDefaults().at(RecoveryTarget.of(point), "" + point));
+
+    assertThat(members.get(0).proof().flatMap(HashProof::hash)).isPresent();
+    assertThat(etcdctl("lease", "list")).contains("found 1 leases").doesNotContain(former, present);
+    awaitKeys("early", "late", "lock");
+    undo();
+    assertThat(etcdctl("lease", "list")).contains(present);
+  }
+
+  /** Returns the holder's lease. */
+  private String takeLock(String holder) throws Exception {
+    String lease = etcdctl("lease", "grant", "600").split(" ", -1)[1];
+    etcdctl("put", "lock", holder, "--lease=" + lease);
+    return lease;
+  }
+
+  /** An import cannot know the cluster's id, by which a recovered cluster is recognized. */
+  private void backUpUnderClusterId() throws Exception {
+    Path snapshot = folder.resolve("base.db");
+    etcdctl("snapshot", "save", snapshot.toString());
+    try (EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(host.client));
+        Repository repository = openBackup();
+        RevisionStream base = new SnapshotFileSource(snapshot).openAtBase(Reason.INITIAL);
+        RepositoryWriter writer =
+            repository.openWriter(
+                cluster.clusterId(),
+                WriterIdentity.here("test"),
+                TakeoverTimeout.FORCED,
+                WriterSettings.DEFAULT)) {
+      for (StreamItem item = base.next(); !(item instanceof StreamItem.End); item = base.next()) {
+        writer.accept(item);
+      }
+      long unused = writer.commit();
+    }
+  }
+
+  private void backUp(String file) throws Exception {
+    etcdctl("snapshot", "save", folder.resolve(file).toString());
+    try (Repository repository = openBackup()) {
+      SnapshotImport.of(List.of(folder.resolve(file).toString())).into(repository);
+    }
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.Rejoin;
 import io.lodestone.restore.recover.UndoOverview;
 import io.lodestone.restore.users.UserChanges;
+import io.lodestone.revisions.leases.HolderChanges;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -70,6 +71,8 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     users.forEach(text -> line("users", text));
     if (plan.dropsLeasedKeys()) {
       line("left out", "all leases and their keys");
+    } else if (plan.point().endsAllLeases()) {
+      line("leases", HolderChanges.EFFECT_IF_UNKNOWN);
     }
     outcome(overview);
     if (!elsewhere.isEmpty()

@@ -81,6 +81,20 @@ public final class LeaseHolders implements Closeable {
    *     caller closes it
    */
   public LeaseEndings endChanged(RevisionStream toNewest) throws IOException, InterruptedException {
+    return compare(toNewest, endings -> {});
+  }
+
+  /**
+   * Like {@link #endChanged}, and ends the other leases too, as {@link #endAll} does. This is for a
+   * cluster that has gone on beyond the newest state that is known.
+   */
+  public LeaseEndings endChangedAndOthers(RevisionStream toNewest)
+      throws IOException, InterruptedException {
+    return compare(toNewest, this::addRemainingLeases);
+  }
+
+  private LeaseEndings compare(RevisionStream toNewest, Rule afterwards)
+      throws IOException, InterruptedException {
     try (LeasedKeys newest = LeasedKeys.withRows(scratch)) {
       newest.putAll(keys);
       Map<LeaseId, LeaseState> laterLeases = new HashMap<>();
@@ -88,7 +102,11 @@ public final class LeaseHolders implements Closeable {
         track(item, newest, laterLeases);
       }
       return decide(
-          laterLeases, endings -> new HolderComparison(keys, newest, allKeys, endings).run());
+          laterLeases,
+          endings -> {
+            new HolderComparison(keys, newest, allKeys, endings).run();
+            afterwards.fill(endings);
+          });
     }
   }
 
@@ -97,17 +115,18 @@ public final class LeaseHolders implements Closeable {
    * revisions. The caller closes the result.
    */
   public LeaseEndings endAll() throws IOException {
-    return decide(Map.of(), this::addAllLeases);
+    return decide(Map.of(), this::addRemainingLeases);
   }
 
-  private void addAllLeases(LeaseEndings endings) throws IOException {
+  private void addRemainingLeases(LeaseEndings endings) throws IOException {
     Set<LeaseId> ofKubernetes = KubernetesLeases.leasesIn(keys);
-    leases.keySet().stream().filter(id -> !ofKubernetes.contains(id)).forEach(endings::end);
     for (EntryCursor entries = keys.entries(); entries.next(); ) {
-      if (!ofKubernetes.contains(LeasedKeys.leaseOf(entries))) {
+      LeaseId lease = LeasedKeys.leaseOf(entries);
+      if (!ofKubernetes.contains(lease) && !endings.ends(lease)) {
         endings.keep(LeasedKeys.rowOf(entries));
       }
     }
+    leases.keySet().stream().filter(id -> !ofKubernetes.contains(id)).forEach(endings::end);
   }
 
   private interface Rule {

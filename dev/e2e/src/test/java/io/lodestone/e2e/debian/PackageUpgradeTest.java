@@ -65,7 +65,9 @@ final class PackageUpgradeTest {
     assertThat(machine.run("lodestone recover --yes --replace-running --at " + pointBeforeUpgrade))
         .containsOnlyOnce("was replaced after this point")
         .contains("up to revision " + seen);
-    assertServes("before", lease);
+    assertThat(machine.query("etcdctl get /setting --print-value-only")).isEqualTo("before");
+    assertThat(machine.query("etcdctl get /lock --print-value-only")).isEqualTo("held");
+    assertThat(machine.query("etcdctl lease list")).doesNotContain(lease);
     assertThat(revision()).isGreaterThan(seen);
 
     machine.run("lodestone recover --yes --undo");

@@ -196,7 +196,12 @@ final class DockerTest {
     long point = revision;
     backUp("late");
     host.asAdmin("sudo lodestone recover --replace-running --at " + point);
-    verify("early");
+    assertHolds("/setting", "early");
+    // The replaced cluster ran after the plan, so the key stays under another lease.
+    assertHolds("/registration", "alive");
+    assertThat(call("get /registration").requiredAt("/kvs/0/lease").asLong())
+        .isNotEqualTo(Long.parseLong(lease, 16));
+    put("/probe written");
     host.asAdmin("sudo lodestone recover --undo");
     verify("late");
   }
@@ -356,11 +361,15 @@ final class DockerTest {
    * The first etcd that answers must have the value and the lease, and must not go back in time.
    */
   private void verify(String value) throws Exception {
-    assertThat(call("get /setting").requiredAt("/kvs/0/value").binaryValue())
-        .asString()
-        .isEqualTo(value);
+    assertHolds("/setting", value);
     assertThat(call("lease timetolive --keys " + lease).required("keys")).hasSize(1);
     put("/probe written");
+  }
+
+  private void assertHolds(String key, String value) throws Exception {
+    assertThat(call("get " + key).requiredAt("/kvs/0/value").binaryValue())
+        .asString()
+        .isEqualTo(value);
   }
 
   private void put(String arguments) throws Exception {

@@ -66,6 +66,10 @@ record Disaster(
         WayBack.values()[Math.floorMod(seed + Math.floorDiv(seed, 3), 3)]);
   }
 
+  boolean replacesRunningCluster() {
+    return loss == Loss.MISTAKE && wayBack == WayBack.RECOVER;
+  }
+
   List<Event> eventsBeforePoint() {
     return history.subList(0, goodEvents);
   }

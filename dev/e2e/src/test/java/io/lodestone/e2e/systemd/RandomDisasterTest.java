@@ -73,7 +73,6 @@ final class RandomDisasterTest {
     cluster.start();
     root = cluster.connectAs("root");
     applications.start();
-    applications.register(5);
   }
 
   @AfterEach
@@ -85,6 +84,9 @@ final class RandomDisasterTest {
   @ParameterizedTest
   @MethodSource("disasters")
   void endsInOneWorkingProtectedCluster(Disaster disaster) throws Exception {
+    if (!disaster.replacesRunningCluster()) {
+      applications.register(5); // Otherwise their leases end, as the manual says.
+    }
     if (disaster.slowBucket()) {
       cluster.slowDownBucket();
     }
@@ -187,7 +189,8 @@ final class RandomDisasterTest {
               .run(
                   "launcher recover --yes "
                       + cluster.hostOptions("host0,host1,host2")
-                      + (at.isEmpty() ? "" : at + " --replace-running"));
+                      + at
+                      + (disaster.replacesRunningCluster() ? " --replace-running" : ""));
       case RESTORE_ALL -> {
         wipe(cluster.machines());
         cluster.first().run("launcher restore --data-dir /var/lib/restored" + at);
