@@ -49,6 +49,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -388,7 +390,7 @@ public final class BackupRepository extends RestoreSource {
     ReadCountingStore reads = new ReadCountingStore(cache.isPresent() ? cache.get() : store);
     Repository repository;
     try {
-      repository = open(reads, listener::warning);
+      repository = open(reads, withoutRepeats(listener::warning));
     } catch (NotARepositoryException e) {
       return asSnapshot().open(point, listener, Optional.empty());
     }
@@ -410,6 +412,16 @@ public final class BackupRepository extends RestoreSource {
       repository.close();
       throw e;
     }
+  }
+
+  /** A restore reads its users before its keys, and so can meet the same damage twice. */
+  private static Consumer<String> withoutRepeats(Consumer<String> warnings) {
+    Set<String> seen = ConcurrentHashMap.newKeySet();
+    return text -> {
+      if (seen.add(text)) {
+        warnings.accept(text);
+      }
+    };
   }
 
   private Passwords keptPasswords(Repository view, BackupPoint point, RestoreListener listener)

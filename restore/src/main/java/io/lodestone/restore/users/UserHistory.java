@@ -32,8 +32,7 @@ public final class UserHistory {
    * @param leftOutRevisions how many revisions the lineage has after that of the point
    */
   public UserHistory(Repository repository, Lineage lineage, long revision, long leftOutRevisions) {
-    // The restore itself reports the damage that it meets.
-    this.repository = repository.warningTo(repeated -> {});
+    this.repository = repository;
     this.lineage = lineage;
     this.revision = revision;
     this.leftOutRevisions = leftOutRevisions;
@@ -83,9 +82,10 @@ public final class UserHistory {
 
   /** Returns the lineage that has replaced the point's, if that is beyond doubt. */
   private Lineage inUse() throws IOException {
+    Repository quiet = repository.warningTo(repeated -> {});
     try {
       List<Lineage> heads =
-          repository.lineages().size() > 1 ? repository.successions().inUse(lineage) : List.of();
+          quiet.lineages().size() > 1 ? quiet.successions().inUse(lineage) : List.of();
       return heads.size() == 1 ? heads.get(0) : lineage;
     } catch (LodestoneException e) {
       requireLasting(e);
