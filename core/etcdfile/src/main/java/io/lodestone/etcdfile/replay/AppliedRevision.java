@@ -1,10 +1,9 @@
-package io.lodestone.restore.member;
+package io.lodestone.etcdfile.replay;
 
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.ItemReader;
-import io.lodestone.etcdfile.replay.CommittedLogStream;
 import io.lodestone.etcdfile.wal.MemberLog;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
