@@ -113,7 +113,14 @@ final class DeletionDemo {
       throws IOException, InterruptedException {
     Path target = stage.resolve("restored");
     JsonNode restored =
-        restore(List.of("restore", "--config", SETTINGS_FILE, "--store-dir", target.toString()));
+        restore(
+            List.of(
+                "restore",
+                "--config",
+                SETTINGS_FILE,
+                "--store-dir",
+                target.toString(),
+                DemoStage.KEEP_HISTORY));
     try (ServedStore store = ServedStore.start(target)) {
       return compare("lodestone store", before, store.channel(), restored, report);
     }

@@ -32,6 +32,9 @@ import java.util.stream.Stream;
  * folder.
  */
 final class DemoStage implements AutoCloseable {
+  /** A bump would compact the revision at which the demo compares hashes. */
+  static final String KEEP_HISTORY = "--bump-revision=0";
+
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
 
@@ -203,8 +206,7 @@ final class DemoStage implements AutoCloseable {
         repository,
         "--initial-cluster",
         members,
-        "--initial-cluster-token",
-        plan.token(),
+        KEEP_HISTORY,
         "--data-dir",
         target.toString());
   }
