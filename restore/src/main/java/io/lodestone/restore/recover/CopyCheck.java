@@ -5,6 +5,7 @@ import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.repository.LogTail;
+import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.restore.peers.PeerStatus;
@@ -68,7 +69,9 @@ final class CopyCheck {
       return;
     }
     try {
-      boolean lives = !(mayRunHere && runsHere()) && watch.isConfirmed(this::announce);
+      boolean lives =
+          !(mayRunHere && runsHere())
+              && (hasSnapshotAfterPlan() || watch.isConfirmed(this::announce));
       original = lives ? Original.LIVES : Original.REPLACED;
     } catch (IOException
         | UncheckedIOException
@@ -82,6 +85,19 @@ final class CopyCheck {
       options.listener.warning(
           "cannot tell whether the original cluster is still backed up: " + e.getMessage());
     }
+  }
+
+  /**
+   * A backup that no agent holds has no marks, but a snapshot from after the plan also shows that
+   * its cluster lives. That matters only if this recovery would bring an agent to the backup.
+   */
+  private boolean hasSnapshotAfterPlan() throws IOException {
+    return planned.overview().hosts().stream().anyMatch(RecoveryOverview.Host::restoresAgent)
+        && newestEnd()
+            .map(Map.Entry::getValue)
+            .filter(end -> end.writer().map(WriterStatus::released).orElse(true))
+            .filter(end -> end.at().isAfter(planned.plan().madeAt()))
+            .isPresent();
   }
 
   private void announce() {

@@ -188,7 +188,7 @@ final class ExternalEtcdTest {
       backUp("later.db");
       recovery.run();
     }
-    assertThat(warnings).anyMatch(text -> text.contains("this is a copy"));
+    assertThat(warnings).anyMatch(text -> text.contains("this one is a copy"));
   }
 
   @Test

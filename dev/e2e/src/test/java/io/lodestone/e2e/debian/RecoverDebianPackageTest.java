@@ -133,7 +133,7 @@ final class RecoverDebianPackageTest {
     copy.run("ip route add unreachable 192.0.2.11");
 
     assertThat(copy.run(RECOVER + " --yes --map cp1=cp4,192.0.2.11=192.0.2.14"))
-        .contains("this is a copy");
+        .contains("this one is a copy");
 
     assertThat(copy.query("! systemctl is-active lodestone-agent")).isEqualTo("inactive");
     original.run(etcdctl("cp1") + "put later written");
