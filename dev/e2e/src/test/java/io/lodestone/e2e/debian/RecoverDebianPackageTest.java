@@ -132,7 +132,7 @@ final class RecoverDebianPackageTest {
     LabMachine copy = freshMachine("cp4");
     copy.run("ip route add unreachable 192.0.2.11");
 
-    assertThat(copy.run(RECOVER + " --yes --map cp1=cp4,192.0.2.11=192.0.2.14"))
+    assertThat(copy.run("! " + RECOVER + " --yes --map cp1=cp4,192.0.2.11=192.0.2.14"))
         .contains("this one is a copy");
 
     assertThat(copy.query("! systemctl is-active lodestone-agent")).isEqualTo("inactive");
