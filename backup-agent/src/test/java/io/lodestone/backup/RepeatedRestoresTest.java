@@ -3,6 +3,7 @@ package io.lodestone.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -86,6 +87,9 @@ final class RepeatedRestoresTest {
                 ObjectStores.open(address(s3, s3.endpoint()), login(s3)), keyset)) {
       kv = KVGrpc.newBlockingStub(etcd.channel(0));
       grantLeases(etcd);
+      for (int number = 0; number < KEYS; number += 10) {
+        put(number);
+      }
       Backup backup = backup(cluster, repository);
       try (RunningJob agent = backup.start();
           BackgroundTask<Void> writer = BackgroundTask.start("test-writer", this::writeBursts)) {
@@ -164,21 +168,29 @@ final class RepeatedRestoresTest {
     }
   }
 
-  /** Changes random keys, of which some have a lease, and returns the last revision. */
+  /**
+   * Changes random keys, and returns the last revision. Leased keys keep their holders, so that an
+   * earlier point is restored exactly.
+   */
   private long write(int count) {
     long revision = 0;
     for (int i = 0; i < count; i++) {
-      int number = changes.nextInt(KEYS);
-      byte[] value = new byte[changes.nextInt(4_000)];
-      changes.nextBytes(value);
-      PutRequest.Builder put = PutRequest.newBuilder().setKey(key(number));
-      put.setValue(ByteString.copyFrom(value));
-      put.setLease(number % 10 == 0 ? LEASES.get(changes.nextInt(LEASES.size())) : 0);
-      revision = kv.put(put.build()).getHeader().getRevision();
+      revision = put(changes.nextInt(KEYS));
     }
-    DeleteRangeRequest delete =
-        DeleteRangeRequest.newBuilder().setKey(key(changes.nextInt(KEYS))).build();
+    int withoutLease = changes.nextInt(KEYS) | 1;
+    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(key(withoutLease)).build();
     return Math.max(revision, kv.deleteRange(delete).getHeader().getRevision());
+  }
+
+  /** Every tenth key has a lease. */
+  @CanIgnoreReturnValue
+  private long put(int number) {
+    byte[] value = new byte[changes.nextInt(4_000)];
+    changes.nextBytes(value);
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(key(number));
+    put.setValue(ByteString.copyFrom(value));
+    put.setLease(number % 10 == 0 ? LEASES.get(number % LEASES.size()) : 0);
+    return kv.put(put.build()).getHeader().getRevision();
   }
 
   private static ByteString key(int number) {
