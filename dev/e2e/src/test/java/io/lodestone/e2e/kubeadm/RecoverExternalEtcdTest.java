@@ -59,19 +59,22 @@ final class RecoverExternalEtcdTest {
                       "--rehearse",
                       "--etcd-binary=" + EtcdRelease.of("3.5").etcd(),
                       "--apiserver-binary=" + apiServer)
+                  .succeeded()
                   .out())
           .contains("files of etcd1", "certificates of cp1", "1 secret")
           .doesNotContain("skipped");
       etcd.run("systemctl stop etcd");
       plane.run("rm " + PKI + "api.key; sed -i 's/name: old/name: new/' " + ENCRYPTION);
 
-      assertThat(recover(HOSTS, "--accept=lost-writes").err())
+      assertThat(
+              SystemdMachine.requireOnlyAgentMissing(recover(HOSTS, "--accept=lost-writes").err()))
           .contains("On cp1, a control plane that uses etcd at " + endpoint, "the aesgcm key old")
           .containsSubsequence(
               "cp1: stopping", "etcd1: stopping", "etcd1: verifying", "cp1: finishing");
 
       assertThat(kubectl(plane, "get secrets")).contains("precious").doesNotContain("later");
-      assertThat(recover(HOSTS, "--undo").err()).doesNotContain("falls back");
+      assertThat(SystemdMachine.requireOnlyAgentMissing(recover(HOSTS, "--undo").err()))
+          .doesNotContain("falls back");
       assertThat(kubectl(plane, "get secrets")).contains("precious", "later");
     }
   }
@@ -177,8 +180,6 @@ final class RecoverExternalEtcdTest {
             + folder.resolve("ssh_config"));
     words.addAll(backup());
     words.addAll(List.of(options));
-    Cli.Outcome outcome = Cli.run(words.toArray(String[]::new));
-    SystemdMachine.requireOnlyAgentMissing(outcome.err());
-    return outcome;
+    return Cli.run(words.toArray(String[]::new));
   }
 }
