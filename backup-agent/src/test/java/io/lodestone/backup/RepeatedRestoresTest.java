@@ -2,6 +2,7 @@ package io.lodestone.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
@@ -32,6 +33,7 @@ import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.S3Product;
 import io.lodestone.sandbox.S3Server;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
@@ -78,7 +80,9 @@ final class RepeatedRestoresTest {
 
   @Test
   void restoresEveryTimeAndLeavesNothingBehind() throws Exception {
-    try (S3Server s3 = S3Server.start(Files.createDirectory(folder.resolve("s3")));
+    assumeTrue(S3Product.installed().anyMatch(S3Product.MINIO::equals), "MinIO is not installed");
+    try (S3Server s3 =
+            S3Server.start(S3Product.MINIO, Files.createDirectory(folder.resolve("s3")));
         FlakyTcpProxy line = FlakyTcpProxy.to(URI.create(s3.endpoint()).getAuthority());
         EtcdCluster etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
         EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().get(0)));

@@ -3,10 +3,11 @@ package io.lodestone.repository.notes;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.ReadAhead;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,12 +31,15 @@ public final class ClusterStarts {
     Notes.write(log.store(), name, start);
   }
 
+  /** Every restore adds a note, and reads all. So they are fetched several at a time. */
   public List<ClusterStart> list() throws IOException {
-    List<ClusterStart> starts = new ArrayList<>();
-    for (String name : LineageNotes.names(log, folder(log))) {
-      Notes.read(log.store(), name, ClusterStart.class).ifPresent(starts::add);
-    }
-    return starts;
+    return ReadAhead.all(
+            log,
+            LineageNotes.names(log, folder(log)),
+            name -> Notes.read(log.store(), name, ClusterStart.class))
+        .stream()
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   private static String folder(EntryLog log) {
