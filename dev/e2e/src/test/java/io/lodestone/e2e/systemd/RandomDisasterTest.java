@@ -16,6 +16,7 @@ import io.lodestone.e2e.systemd.Disaster.Event;
 import io.lodestone.e2e.systemd.Disaster.Loss;
 import io.lodestone.e2e.systemd.Disaster.WayBack;
 import io.lodestone.testkit.production.Applications;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,14 +184,7 @@ final class RandomDisasterTest {
 
   private void goBack(Disaster disaster, String at) throws Exception {
     switch (disaster.wayBack()) {
-      case RECOVER ->
-          cluster
-              .first()
-              .run(
-                  "launcher recover --yes "
-                      + cluster.hostOptions("host0,host1,host2")
-                      + at
-                      + (disaster.replacesRunningCluster() ? " --replace-running" : ""));
+      case RECOVER -> recover(disaster, at);
       case RESTORE_ALL -> {
         wipe(cluster.machines());
         cluster.first().run("launcher restore --data-dir /var/lib/restored" + at);
@@ -210,6 +204,23 @@ final class RandomDisasterTest {
         }
         startMembers();
       }
+    }
+  }
+
+  /** If a survivor is ahead of the backup, the manual says to repeat the command from that one. */
+  private void recover(Disaster disaster, String at) throws Exception {
+    String command =
+        "launcher recover --yes "
+            + cluster.hostOptions("host0,host1,host2")
+            + at
+            + (disaster.replacesRunningCluster() ? " --replace-running" : "");
+    try {
+      cluster.first().run(command);
+    } catch (IOException refusal) {
+      if (disaster.loss() != Loss.QUORUM || !refusal.toString().contains("--accept lost-writes")) {
+        throw refusal;
+      }
+      cluster.first().run(command + " --from-survivor");
     }
   }
 
