@@ -33,7 +33,28 @@ public record Harm(Kind kind, String description, String alternative, List<Remed
     BACKUP_TAKEOVER,
 
     /** Members of the old cluster can join the new one. */
-    OLD_MEMBERS;
+    OLD_MEMBERS,
+
+    /** Keys that the caller did not name are deleted or overwritten. */
+    LOST_KEYS,
+
+    /** Changes that the backup has not received yet can never be backed up. */
+    BACKUP_GAP,
+
+    /** A copy serves strangers, although its source demands a login or a certificate. */
+    LOST_AUTHENTICATION,
+
+    /** A backup is stored unencrypted. */
+    LOST_ENCRYPTION,
+
+    /** A lock can get a second holder while the first believes that it still has it. */
+    TWO_LOCK_HOLDERS,
+
+    /** Clients stay at a cluster that no longer receives changes. */
+    CLIENTS_LEFT_BEHIND,
+
+    /** Keys of the v2 API stay at the old cluster. */
+    V2_KEYS_LEFT_BEHIND;
 
     /** Returns the name that people type, such as {@code lost-writes}. */
     public String label() {

@@ -15,6 +15,7 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.api.Target;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthStatusRequest;
 import io.lodestone.api.etcdserverpb.AuthStatusResponse;
@@ -34,6 +35,7 @@ import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
+import io.lodestone.api.etcdserverpb.MemberListResponse;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
@@ -142,6 +144,18 @@ public final class EtcdConnection implements AutoCloseable {
         endpoint -> further.endpoints().contains(endpoint) ? further : options,
         new ClusterIdentity(),
         Optional.empty());
+  }
+
+  /** Opens a connection for the writes of a plan. Fails as {@link #require} does. */
+  public static EtcdConnection openTo(Target.Cluster target, ClientOptions options) {
+    EtcdConnection connection = open(options);
+    try {
+      connection.require(target);
+      return connection;
+    } catch (RuntimeException e) {
+      connection.close();
+      throw e;
+    }
   }
 
   private static EtcdConnection open(
@@ -597,6 +611,23 @@ public final class EtcdConnection implements AutoCloseable {
       identity.recognizeKine(Kine.clusterId(range(Kine.SYSTEM_NAMESPACE)));
     }
     return identity.clusterId();
+  }
+
+  /** Returns the cluster that answers, for a plan to name it. */
+  public Target.Cluster target() {
+    return new Target.Cluster(clusterId());
+  }
+
+  /** Fails unless the cluster that answers now is this one. Call it before the first write. */
+  public void require(Target.Cluster target) {
+    // A known id may be old. The answer to this request is checked against it.
+    MemberListResponse unused =
+        read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+    if (!target().equals(target)) {
+      throw new LodestoneException(
+          "the plan is for " + target + ", but its address now leads to " + target(),
+          "check the endpoints, and run the command again");
+    }
   }
 
   /** Whether the server is kine, which {@link KineSource} reads. Asks if that is not known yet. */
