@@ -1,6 +1,6 @@
 package io.lodestone.cli;
 
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,15 +28,15 @@ import picocli.CommandLine.Spec;
       "  source ~/.lodestone.bash",
       "  source ~/.lodestone.zsh"
     })
-final class CompletionCommand implements Callable<Integer> {
+final class CompletionCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish")
   private CompletionScript shell = CompletionScript.BASH;
 
   @Override
-  public Integer call() {
+  public Ending call() {
     command.commandLine().getOut().print(shell.of(Completion.ofProgram()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

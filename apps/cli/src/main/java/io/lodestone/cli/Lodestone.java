@@ -11,6 +11,8 @@ import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.HelpPage;
 import io.lodestone.cli.output.TerminalText;
 import io.lodestone.cli.output.WrappingWriter;
+import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.LogStyle;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.Shutdown;
@@ -242,6 +244,11 @@ public final class Lodestone implements Program {
       resolve(parsed);
       int code = new RunLast().execute(parsed);
       out.flush();
+      if (Iterables.getLast(parsed.asCommandLineList()).getExecutionResult()
+          instanceof Ending ending) {
+        ending.printShortfalls(err);
+        return ExitCodes.of(ending);
+      }
       return code;
     } catch (LodestoneException e) {
       return FailureMessages.print(e, err);

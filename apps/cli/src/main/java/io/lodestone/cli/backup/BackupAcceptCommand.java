@@ -4,7 +4,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ConfiguredCluster;
@@ -38,14 +38,14 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup accept --repository file:/backups/prod")
-public final class BackupAcceptCommand implements Callable<Integer> {
+public final class BackupAcceptCommand implements Callable<Ending> {
 
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
       List<BackupVerdict.Finding> before = opened.verdict(chosen).findings();
@@ -64,7 +64,7 @@ public final class BackupAcceptCommand implements Callable<Integer> {
           .ifPresent(
               found -> report.row("accepted", "kind", "rolled_back", "accepted", found.text()));
       output.print(report);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

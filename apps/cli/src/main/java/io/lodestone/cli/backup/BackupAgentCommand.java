@@ -10,7 +10,7 @@ import io.lodestone.backup.notify.Receivers;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.StartupWatcher;
 import io.lodestone.repository.RetentionPolicy;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
       "  lodestone backup agent --check",
       "  lodestone backup agent --test-notifications"
     })
-public final class BackupAgentCommand implements Callable<Integer> {
+public final class BackupAgentCommand implements Callable<Ending> {
   private static final int SHOWN_TIMES = 3;
 
   @Spec private CommandSpec command;
@@ -93,7 +93,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Ending call() throws InterruptedException {
     SettingsLocation location = Program.of(command).settingsLocation();
     Path path = config.orElseGet(location::require);
     // A running agent's variables are its unit's. Adding others could redirect an existing backup.
@@ -111,7 +111,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
       settings.clusters().forEach(plan -> plan.retention().requireSafe());
       WritableFolders.require(settings);
       print(settings);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     BlockingQueue<ControlRequest> requests = new LinkedBlockingQueue<>();
     Program.of(command).shutdown().onStop(() -> requests.add(ControlRequest.STOP));
@@ -121,10 +121,10 @@ public final class BackupAgentCommand implements Callable<Integer> {
         daemon.reload();
       }
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
-  private int sendTests(AgentConfig settings) throws InterruptedException {
+  private Ending sendTests(AgentConfig settings) throws InterruptedException {
     if (settings.clusters().stream().allMatch(plan -> plan.notifications().isEmpty())) {
       throw new InvalidConfigException(
           "no notification receiver is configured",
@@ -147,7 +147,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
       failed |= failures.values().stream().anyMatch(Optional::isPresent);
     }
     output.print(report);
-    return failed ? ExitCodes.FAILED : ExitCodes.DONE;
+    return failed ? Ending.FAILED : Ending.COMPLETE;
   }
 
   private void print(AgentConfig settings) {

@@ -5,7 +5,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
 import io.lodestone.repository.Lineage;
@@ -30,14 +30,14 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup compact --repository file:/backups/prod   # from cron")
-public final class BackupCompactCommand implements Callable<Integer> {
+public final class BackupCompactCommand implements Callable<Ending> {
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final CompressionOption compression = new CompressionOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
       WriterSettings settings = compression.applyTo(WriterSettings.DEFAULT);
@@ -48,7 +48,7 @@ public final class BackupCompactCommand implements Callable<Integer> {
               .fact("entriesMerged", done.merged())
               .fact("entriesWritten", done.written())
               .fact("objectsDeleted", done.deleted()));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 }

@@ -14,7 +14,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopyReport;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone backup copy --from s3://backups/prod --to file:/mnt/elsewhere/prod   # from cron")
-public final class BackupCopyCommand implements Callable<Integer>, AccessOptions {
+public final class BackupCopyCommand implements Callable<Ending>, AccessOptions {
   @Spec private CommandSpec command;
 
   @Option(
@@ -94,7 +94,7 @@ public final class BackupCopyCommand implements Callable<Integer>, AccessOptions
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     ResolvedRepository from = CommandAccess.requireRepository(command);
     if (parallel < 1 || parallel > RepositoryCopySettings.MAX_PARALLEL) {
       throw new ParameterException(
@@ -114,7 +114,7 @@ public final class BackupCopyCommand implements Callable<Integer>, AccessOptions
         ProgressDisplay progress = ProgressDisplay.of("copied", " MiB", 1 << 20)) {
       Report report = new Report().list("lineages");
       AtomicLong before = new AtomicLong();
-      int code = ExitCodes.DONE;
+      Ending ending = Ending.COMPLETE;
       for (Lineage chosen : chosen(source)) {
         RepositoryCopySettings settings =
             new RepositoryCopySettings(
@@ -137,7 +137,7 @@ public final class BackupCopyCommand implements Callable<Integer>, AccessOptions
                       + " is damaged, and was copied only up to the damage: "
                       + KeyText.visible(damage));
           command.commandLine().getErr().println("hint:  " + Hints.of(e));
-          code = ExitCodes.DAMAGE;
+          ending = Ending.PROBLEM;
           continue;
         }
         if (done.entries() > 0) {
@@ -162,7 +162,7 @@ public final class BackupCopyCommand implements Callable<Integer>, AccessOptions
             done.revision());
       }
       output.print(report);
-      return code;
+      return ending;
     }
   }
 

@@ -5,7 +5,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.AgentBuild;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
@@ -35,13 +35,13 @@ import picocli.CommandLine.Mixin;
             + " agent is writing it.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup describe --repository file:/backups/prod")
-public final class BackupDescribeCommand implements Callable<Integer> {
+public final class BackupDescribeCommand implements Callable<Ending> {
   @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository stored = repository.open()) {
       Repository opened = stored.forReport();
       Lineage chosen = lineage.choose(opened);
@@ -70,7 +70,7 @@ public final class BackupDescribeCommand implements Callable<Integer> {
         }
       }
       output.print(report);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

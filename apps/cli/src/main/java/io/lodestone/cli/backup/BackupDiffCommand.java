@@ -16,7 +16,7 @@ import io.lodestone.cli.output.ObjectChangePrinter;
 import io.lodestone.cli.output.ObjectProblems;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ShowSecretsOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.KubernetesBackup;
 import io.lodestone.kubernetes.diff.ClusterDiff;
@@ -61,7 +61,7 @@ import picocli.CommandLine.Spec;
       "  lodestone backup diff --from '1 hour ago' --kubernetes --repository file:/backups/prod",
       "  lodestone backup diff deployment/web -n shop --from 'yesterday 14:00' --repository file:/backups/prod"
     })
-public final class BackupDiffCommand implements Callable<Integer> {
+public final class BackupDiffCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
   @Mixin private final OutputOption output = new OutputOption();
@@ -116,7 +116,7 @@ public final class BackupDiffCommand implements Callable<Integer> {
   @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     boolean ofObjects =
         kubernetes || !arguments.isEmpty() || objects.isGiven() || showFields || showNoise;
     if (ofObjects && !prefix.isEmpty()) {
@@ -142,10 +142,10 @@ public final class BackupDiffCommand implements Callable<Integer> {
   private record Side(BackupContents contents, BackupState state) {}
 
   private interface Comparison {
-    int show(Side first, Side second) throws IOException;
+    Ending show(Side first, Side second) throws IOException;
   }
 
-  private int compare(RepositoryQueryOptions.Chosen chosen, Comparison comparison)
+  private Ending compare(RepositoryQueryOptions.Chosen chosen, Comparison comparison)
       throws IOException {
     Side first = new Side(chosen.contents(), chosen.state());
     if (toSnapshot.isEmpty()) {
@@ -156,7 +156,7 @@ public final class BackupDiffCommand implements Callable<Integer> {
         other -> comparison.show(first, new Side(other.contents(), other.state())));
   }
 
-  private int showObjects(Side first, Side second) throws IOException {
+  private Ending showObjects(Side first, Side second) throws IOException {
     // The later side has the writes that lie between the two.
     BackupContents contents =
         (first.state().revision() > second.state().revision() ? first : second).contents();
@@ -196,7 +196,7 @@ public final class BackupDiffCommand implements Callable<Integer> {
                 + "; does the API server use a different --etcd-prefix?");
       }
     }
-    return problems.exitCode();
+    return problems.ending();
   }
 
   /** Revisions of two lineages cannot be compared, so the second point is in that of the first. */
@@ -211,14 +211,14 @@ public final class BackupDiffCommand implements Callable<Integer> {
     return chosen.stateAt(PointInTime.target(to));
   }
 
-  private int showKeys(Side first, Side second) throws IOException {
+  private Ending showKeys(Side first, Side second) throws IOException {
     second
         .state()
         .diff(
             first.state(),
             KeyRange.prefix(prefix),
             change -> output.printItem(json(change), text(change)));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private static ObjectNode json(KeyChange change) {

@@ -3,7 +3,7 @@ package io.lodestone.cli.backup;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone backup drop --repository file:/backups/prod --lineage cdf818194e3a8c32-1 --yes")
-public final class BackupDropCommand implements Callable<Integer> {
+public final class BackupDropCommand implements Callable<Ending> {
 
   @Spec private CommandSpec command;
 
@@ -49,7 +49,7 @@ public final class BackupDropCommand implements Callable<Integer> {
   private boolean confirmed;
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     Clock clock = Clock.systemUTC();
     try (Repository opened = repository.open()) {
       Lineage chosen = opened.resolver(clock).naming(Optional.of(lineage)).current();
@@ -66,7 +66,7 @@ public final class BackupDropCommand implements Callable<Integer> {
             .getErr()
             .println("hint:  nothing was deleted; add --yes to delete this lineage");
       }
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

@@ -4,7 +4,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.Lineage;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
       "  lodestone backup expire --repository file:/backups/prod --keep 'any point for 2 weeks'",
       "  lodestone backup expire --repository file:/backups/prod --keep '7 bases, weekly for a year'"
     })
-public final class BackupExpireCommand implements Callable<Integer> {
+public final class BackupExpireCommand implements Callable<Ending> {
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -70,14 +70,14 @@ public final class BackupExpireCommand implements Callable<Integer> {
   private boolean predecessors;
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
       Lineage current = lineage.choose(opened);
       if (dryRun) {
         Report planned = report(opened.planExpiry(current, keep, Clock.systemUTC().instant()));
         List<ExpiryReport> unused = thinPredecessors(opened, current, planned);
         output.print(planned);
-        return ExitCodes.DONE;
+        return Ending.COMPLETE;
       }
       ExpiryReport done = opened.expire(current, keep, Clock.systemUTC());
       Report report = report(done.plan());
@@ -87,11 +87,11 @@ public final class BackupExpireCommand implements Callable<Integer> {
               .toList());
       output.print(report);
       if (report.isTrue("complete")) {
-        return ExitCodes.DONE;
+        return Ending.COMPLETE;
       }
       return opened.verdict(done.plan().lineage()).damage().isEmpty()
-          ? ExitCodes.FAILED
-          : ExitCodes.DAMAGE;
+          ? Ending.FAILED
+          : Ending.PROBLEM;
     }
   }
 

@@ -9,6 +9,7 @@ import io.lodestone.cli.output.KeyPrinter;
 import io.lodestone.cli.output.KeyValueFormatOptions;
 import io.lodestone.cli.output.ObjectProblems;
 import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Spec;
       "  lodestone backup export --raw --repository file:/backups/prod > keys.jsonl",
       "  lodestone backup export --prefix /registry/pods/ --at 48213 --repository file:/backups/prod | jq .object"
     })
-public final class BackupExportCommand implements Callable<Integer> {
+public final class BackupExportCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
   @Mixin private final PointOption point = new PointOption();
@@ -50,17 +51,17 @@ public final class BackupExportCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption(OutputOption.Form.JSON);
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     return query.ask(point.target(), this::export);
   }
 
-  private int export(RepositoryQueryOptions.Chosen backup) throws IOException {
+  private Ending export(RepositoryQueryOptions.Chosen backup) throws IOException {
     try (ClusterObjects cluster = storage.backup(backup.contents()).at(backup.state())) {
       KeyPrinter printer =
           new KeyPrinter(
               cluster, values, output, new ObjectProblems(command.commandLine().getErr()));
       cluster.state().rows(KeyRange.prefix(prefix), row -> printer.printItem(row.keyValue()));
-      return printer.exitCode();
+      return printer.ending();
     }
   }
 }

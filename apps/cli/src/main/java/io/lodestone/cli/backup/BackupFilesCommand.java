@@ -4,7 +4,7 @@ import io.lodestone.backup.files.KeptFiles;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.KeptFile;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
       "  lodestone backup files --repository s3://backups/prod --keyset keyset.json",
       "  lodestone backup files --host cp1 --at '2 days ago' --extract cp1-files"
     })
-public final class BackupFilesCommand implements Callable<Integer> {
+public final class BackupFilesCommand implements Callable<Ending> {
   @Option(names = "--host", paramLabel = "NAME", description = "only this machine; default: all")
   private Optional<String> host = Optional.empty();
 
@@ -53,7 +53,7 @@ public final class BackupFilesCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
       List<KeptFiles> machines = KeptFiles.read(opened.fileSets(), host, at.orElse(Instant.MAX));
       if (directory.isPresent()) {
@@ -67,7 +67,7 @@ public final class BackupFilesCommand implements Callable<Integer> {
       Report report = new Report().list("files");
       machines.forEach(machine -> addRows(report, machine));
       output.print(report);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

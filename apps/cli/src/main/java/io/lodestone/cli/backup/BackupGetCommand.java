@@ -14,7 +14,7 @@ import io.lodestone.cli.output.KeyValueFormatOptions;
 import io.lodestone.cli.output.ObjectPrinter;
 import io.lodestone.cli.output.ObjectProblems;
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
       "  lodestone backup get ns/shop --all --at 'yesterday 14:00' -o yaml --for-apply \\",
       "      --repository file:/backups/prod | kubectl apply -f -"
     })
-public final class BackupGetCommand implements Callable<Integer> {
+public final class BackupGetCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
   @Mixin private final PointOption point = new PointOption();
@@ -89,7 +89,7 @@ public final class BackupGetCommand implements Callable<Integer> {
   @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     Optional<String> misuse = misuse();
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
@@ -172,7 +172,7 @@ public final class BackupGetCommand implements Callable<Integer> {
         || !ObjectQueryOptions.looksLikeObjects(typed, cluster);
   }
 
-  private int showObjects(ClusterObjects cluster, ObjectSelection selection) throws IOException {
+  private Ending showObjects(ClusterObjects cluster, ObjectSelection selection) throws IOException {
     ObjectProblems problems = new ObjectProblems(err());
     ObjectPrinter printer =
         new ObjectPrinter(cluster, selection, output, command.commandLine().getOut(), problems);
@@ -183,15 +183,15 @@ public final class BackupGetCommand implements Callable<Integer> {
     } else {
       printer.printObjects(values.secrets());
     }
-    return problems.exitCode();
+    return problems.ending();
   }
 
-  private int showKey(ClusterObjects cluster, ByteString key) throws IOException {
+  private Ending showKey(ClusterObjects cluster, ByteString key) throws IOException {
     long revision = cluster.state().revision();
     Optional<KeyValue> row = cluster.state().get(key).map(RevisionRecord::keyValue);
     if (row.isEmpty()) {
       err().println("error: there is no key " + values.shown(key) + " at revision " + revision);
-      return ExitCodes.FAILED;
+      return Ending.FAILED;
     }
     KeyPrinter printer = new KeyPrinter(cluster, values, output, new ObjectProblems(err()));
     if (!keysOnly) {
@@ -201,11 +201,11 @@ public final class BackupGetCommand implements Callable<Integer> {
     } else {
       output.print(values.jsonOfKey(row.get()).put("atRevision", revision));
     }
-    return printer.exitCode();
+    return printer.ending();
   }
 
   /** Prints one key after another, so that memory use does not grow with their number. */
-  private int showPrefix(ClusterObjects cluster, ByteString begin) throws IOException {
+  private Ending showPrefix(ClusterObjects cluster, ByteString begin) throws IOException {
     long revision = cluster.state().revision();
     KeyPrinter printer = new KeyPrinter(cluster, values, output, new ObjectProblems(err()));
     long[] count = {0};
@@ -233,7 +233,7 @@ public final class BackupGetCommand implements Callable<Integer> {
                   + " at revision "
                   + revision);
     }
-    return count[0] == 0 ? ExitCodes.FAILED : printer.exitCode();
+    return count[0] == 0 ? Ending.FAILED : printer.ending();
   }
 
   private PrintWriter err() {

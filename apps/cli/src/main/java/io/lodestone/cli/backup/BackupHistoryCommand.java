@@ -13,7 +13,7 @@ import io.lodestone.cli.output.KeyValueFormatOptions;
 import io.lodestone.cli.output.ObjectProblems;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.DeletionTracker;
 import io.lodestone.kubernetes.backup.DeletionTracker.DeletionMark;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
       "  lodestone backup history /config/limits --repository file:/backups/prod",
       "  lodestone backup history deployment/web -n shop -o yaml --repository file:/backups/prod"
     })
-public final class BackupHistoryCommand implements Callable<Integer> {
+public final class BackupHistoryCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
   @Mixin private final OutputOption output = new OutputOption();
@@ -77,7 +77,7 @@ public final class BackupHistoryCommand implements Callable<Integer> {
   private long printed;
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     ByteString key = UsageErrors.in("KEY", () -> KeyText.parse(arguments.get(0)));
     return query.askAboutHistory(
         chosen -> {
@@ -90,7 +90,7 @@ public final class BackupHistoryCommand implements Callable<Integer> {
   }
 
   /** An argument such as {@code services/web} means an object only if no key has had that name. */
-  private int show(KubernetesBackup backup, ClusterObjects present, ByteString typedKey)
+  private Ending show(KubernetesBackup backup, ClusterObjects present, ByteString typedKey)
       throws IOException {
     ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
     ByteString key = typedKey;
@@ -114,9 +114,9 @@ public final class BackupHistoryCommand implements Callable<Integer> {
           .commandLine()
           .getErr()
           .println("error: the backup has no version of " + KeyText.of(key));
-      return ExitCodes.FAILED;
+      return Ending.FAILED;
     }
-    return output.isYaml() ? problems.exitCode() : ExitCodes.DONE;
+    return output.isYaml() ? problems.ending() : Ending.COMPLETE;
   }
 
   private boolean looksLikeObject(ClusterObjects present) {

@@ -9,6 +9,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Spec;
       "  lodestone backup import s3://talos-backups/prod --age-identity key.txt --repository s3://backups/imported"
     })
 @NullMarked
-public final class BackupImportCommand implements Callable<Integer> {
+public final class BackupImportCommand implements Callable<Ending> {
   @Spec
   @SuppressWarnings("NullAway.Init") // picocli sets it
   private CommandSpec command;
@@ -61,7 +62,7 @@ public final class BackupImportCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     SnapshotImport job =
         SnapshotImport.of(sources)
             .withArchives(archives::applyTo)
@@ -89,22 +90,23 @@ public final class BackupImportCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the exit code: that of the worst failure, or 1 if there was no snapshot at all. */
-  private int explainFailures(ImportReport result) {
-    int code = ExitCodes.DONE;
+  /** Returns the worst failure. It is one, too, if there was no snapshot at all. */
+  private Ending explainFailures(ImportReport result) {
+    Ending ending = Ending.COMPLETE;
     for (ImportReport.Skipped skipped : result.skipped()) {
       if (skipped.failure().isPresent()) {
         say("error: " + skipped.name() + " was not imported");
         say("hint:  " + Hints.of(skipped.failure().get()));
-        code = Math.max(code, ExitCodes.of(skipped.failure().get()));
+        boolean damaged = ExitCodes.of(skipped.failure().get()) == ExitCodes.DAMAGE;
+        ending = damaged || ending.equals(Ending.PROBLEM) ? Ending.PROBLEM : Ending.FAILED;
       }
     }
-    if (code == ExitCodes.DONE && result.snapshots().isEmpty()) {
+    if (ending.equals(Ending.COMPLETE) && result.snapshots().isEmpty()) {
       say("error: no snapshot was found");
       say("hint:  specify snapshot files, or folders that contain them");
-      return ExitCodes.FAILED;
+      return Ending.FAILED;
     }
-    return code;
+    return ending;
   }
 
   private void say(String line) {

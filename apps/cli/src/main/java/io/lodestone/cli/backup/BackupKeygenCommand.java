@@ -3,7 +3,7 @@ package io.lodestone.cli.backup;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.keys.Keysets;
 import java.io.IOException;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
       "  lodestone backup keygen --from keyset.json --file wrapped.json \\",
       "      --wrap aws-kms://arn:aws:kms:eu-central-1:111122223333:alias/backup"
     })
-public final class BackupKeygenCommand implements Callable<Integer> {
+public final class BackupKeygenCommand implements Callable<Ending> {
   private static final String OWNER_ONLY = "rw-------";
   private static final String NONE = "none";
 
@@ -77,7 +77,7 @@ public final class BackupKeygenCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     if (from.isPresent() && (rotate || wrap.isEmpty())) {
       throw new ParameterException(
           command.commandLine(),
@@ -101,7 +101,7 @@ public final class BackupKeygenCommand implements Callable<Integer> {
             .fact("newestKey", keyset.newest().orElseThrow().keyId())
             .fact("keys", keyset.keyIds().size())
             .fact("wrappedBy", wrappedBy.orElse(NONE)));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   /** Writes a temporary file first, so that a crash leaves the existing keys intact. */

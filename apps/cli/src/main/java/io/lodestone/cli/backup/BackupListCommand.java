@@ -4,7 +4,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     description = "Lists the lineages in a repository, and the bases of each.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup list --repository file:/backups/prod --output json")
-public final class BackupListCommand implements Callable<Integer> {
+public final class BackupListCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -34,7 +34,7 @@ public final class BackupListCommand implements Callable<Integer> {
   @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
       RepositoryDescription description = opened.describe();
       Report report = new Report().fact("repository", description.location()).list("bases");
@@ -50,7 +50,7 @@ public final class BackupListCommand implements Callable<Integer> {
                         .accept("lineage " + lineage.lineage() + ": " + found.text()));
       }
       output.print(report);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

@@ -5,7 +5,7 @@ import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.BackupCatchUp;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "  lodestone backup mark --repository file:/backups/prod --at 48213",
       "  lodestone backup mark --repository file:/backups/prod --at 2026-11-01T12:00:00Z"
     })
-public final class BackupMarkCommand implements Callable<Integer> {
+public final class BackupMarkCommand implements Callable<Ending> {
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -47,7 +47,7 @@ public final class BackupMarkCommand implements Callable<Integer> {
   private PointInTime point = new PointInTime(RecoveryTarget.NEWEST);
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     try (Repository opened = repository.open()) {
       Optional<Instant> time = point.target().time();
       if (time.isPresent()) {
@@ -64,7 +64,7 @@ public final class BackupMarkCommand implements Callable<Integer> {
               .fact("lineage", chosen)
               .fact("markedRevision", mark.revision())
               .fact("markedAt", mark.markedAt()));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 }

@@ -14,7 +14,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.ConfiguredCluster;
@@ -102,16 +102,16 @@ final class BackupOptions implements AccessOptions {
   /**
    * @param ofCommand adds the options of the command to the shared ones
    */
-  int run(UnaryOperator<Backup> ofCommand) throws IOException, InterruptedException {
+  Ending run(UnaryOperator<Backup> ofCommand) throws IOException, InterruptedException {
     return run(ofCommand, /* asksAgent= */ false);
   }
 
   /** Takes one base, or has the agent take it that writes to the repository. */
-  int snapshot() throws IOException, InterruptedException {
+  Ending snapshot() throws IOException, InterruptedException {
     return run(Backup::snapshot, /* asksAgent= */ true);
   }
 
-  private int run(UnaryOperator<Backup> ofCommand, boolean asksAgent)
+  private Ending run(UnaryOperator<Backup> ofCommand, boolean asksAgent)
       throws IOException, InterruptedException {
     if (prefix.filter(ByteString::isEmpty).isPresent()) {
       throw new ParameterException(
@@ -167,7 +167,7 @@ final class BackupOptions implements AccessOptions {
       print(report);
       boolean disputed =
           asksAgent && opened.memberChecks(report.lineage()).read().open().isPresent();
-      return disputed ? ExitCodes.DAMAGE : ExitCodes.DONE;
+      return disputed ? Ending.PROBLEM : Ending.COMPLETE;
     }
   }
 

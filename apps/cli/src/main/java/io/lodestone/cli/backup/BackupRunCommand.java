@@ -3,6 +3,7 @@ package io.lodestone.cli.backup;
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.process.Ending;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Option;
       "      --repository 's3://backups/prod?endpoint=https://s3.example.com&path-style=true'",
       "  lodestone backup run --until-caught-up --repository file:/backups/prod   # from cron"
     })
-public final class BackupRunCommand implements Callable<Integer> {
+public final class BackupRunCommand implements Callable<Ending> {
   @Mixin private final BackupOptions plan = new BackupOptions();
 
   @Option(
@@ -78,7 +79,7 @@ public final class BackupRunCommand implements Callable<Integer> {
   private boolean untilCaughtUp;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Duration idle = idleInterval.compareTo(sealInterval) < 0 ? sealInterval : idleInterval;
     FlushPolicy policy =
         FlushPolicy.DEFAULT

@@ -1,5 +1,6 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.cli.process.Ending;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,11 +19,11 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone backup snapshot --endpoints 10.0.0.1:2379 --repository file:/backups/prod")
-public final class BackupSnapshotCommand implements Callable<Integer> {
+public final class BackupSnapshotCommand implements Callable<Ending> {
   @Mixin private final BackupOptions plan = new BackupOptions();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     return plan.snapshot();
   }
 }

@@ -5,7 +5,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup synthesize --repository file:/backups/prod")
-public final class BackupSynthesizeCommand implements Callable<Integer> {
+public final class BackupSynthesizeCommand implements Callable<Ending> {
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final CompressionOption compression = new CompressionOption();
@@ -50,7 +50,7 @@ public final class BackupSynthesizeCommand implements Callable<Integer> {
   private Optional<Path> spoolDirectory = Optional.empty();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
       Path spool = spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
@@ -68,7 +68,7 @@ public final class BackupSynthesizeCommand implements Callable<Integer> {
                       .fact("compactRevision", base.compactRevision())
                       .fact("size", new Report.Size(base.storedBytes())));
       output.print(report);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

@@ -4,7 +4,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         "Removes a mark, so that the revision can expire; 'backup describe' lists the marks.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup unmark --repository file:/backups/prod 48213")
-public final class BackupUnmarkCommand implements Callable<Integer> {
+public final class BackupUnmarkCommand implements Callable<Ending> {
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -33,12 +33,12 @@ public final class BackupUnmarkCommand implements Callable<Integer> {
   private long revision;
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
       opened.unmark(chosen, revision);
       output.print(new Report().fact("lineage", chosen).fact("unmarkedRevision", revision));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 }

@@ -3,7 +3,7 @@ package io.lodestone.cli.backup;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -23,12 +23,12 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup upgrade --repository s3://backups/prod")
-public final class BackupUpgradeCommand implements Callable<Integer> {
+public final class BackupUpgradeCommand implements Callable<Ending> {
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
       boolean changed = opened.upgradeFormat();
       output.print(
@@ -36,7 +36,7 @@ public final class BackupUpgradeCommand implements Callable<Integer> {
               .fact("repository", opened.location())
               .fact("changed", changed)
               .fact("upgraded", opened.isUpgraded()));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 }

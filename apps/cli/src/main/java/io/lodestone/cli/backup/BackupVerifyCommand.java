@@ -4,7 +4,7 @@ import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.VerifyReport;
 import java.io.IOException;
@@ -28,13 +28,13 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup verify --repository file:/backups/prod")
-public final class BackupVerifyCommand implements Callable<Integer> {
+public final class BackupVerifyCommand implements Callable<Ending> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     try (Repository opened = repository.open();
         ProgressDisplay progress = ProgressDisplay.of("verified", " MiB", 1 << 20)) {
       VerifyReport verified = opened.verify((objects, bytes) -> progress.at(bytes));
@@ -51,7 +51,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
               problem ->
                   report.row("damage", "object", problem.object(), "problem", problem.message()));
       output.print(report);
-      return verified.isIntact() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+      return Ending.ofCheck(verified.isIntact());
     }
   }
 }

@@ -8,7 +8,7 @@ import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.console.Console;
 import io.lodestone.console.config.ClusterConfig;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
       "  lodestone console --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 --repository s3://backups/prod",
       "  lodestone console --config /etc/lodestone/agent.yaml"
     })
-public final class ConsoleCommand implements Callable<Integer> {
+public final class ConsoleCommand implements Callable<Ending> {
   /** The options that may stand beside {@code --config}. */
   private static final Set<String> OF_THE_PROCESS =
       Set.of("--config", "--listen", "--audit-log", "--output");
@@ -102,7 +102,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     ConsoleConfig read = configFile.isPresent() ? readFile(configFile.get()) : ofOptions();
     ConsoleConfig config =
         read.withListen(listen.orElse(read.listen()))
@@ -115,7 +115,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         printer.accept(console.url());
       }
       stopped.await();
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

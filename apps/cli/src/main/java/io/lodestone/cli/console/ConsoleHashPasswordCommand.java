@@ -1,7 +1,7 @@
 package io.lodestone.cli.console;
 
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.console.auth.PasswordLogin;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.settings.TextFile;
@@ -24,16 +24,16 @@ import picocli.CommandLine.Mixin;
       "  lodestone console hash-password",
       "  lodestone console hash-password < password.txt"
     })
-public final class ConsoleHashPasswordCommand implements Callable<Integer> {
+public final class ConsoleHashPasswordCommand implements Callable<Ending> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() {
+  public Ending call() {
     String hash =
         PasswordLogin.hash(
             typed().orElseGet(() -> TextFile.secret(Path.of("/dev/stdin"), "standard input")));
     output.printItem(JsonTrees.object().put("passwordHash", hash), hash);
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   /** Empty unless a person is at a terminal, which then shows nothing of the password. */

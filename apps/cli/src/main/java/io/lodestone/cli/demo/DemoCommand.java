@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Logger;
 import io.lodestone.cli.console.ConsoleLinkPrinter;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {"  lodestone demo", "  lodestone demo --console"})
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand implements Callable<Ending> {
 
   @Spec private CommandSpec command;
 
@@ -47,7 +47,7 @@ public final class DemoCommand implements Callable<Integer> {
   private boolean console;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     // The stores run in this process, and their log would mix with the demo's output.
     Logger log = (Logger) LoggerFactory.getLogger("io.lodestone");
     Level before = log.getLevel();
@@ -61,7 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
             command.commandLine().getErr(),
             new ConsoleLinkPrinter(output),
             stopped);
-        return ExitCodes.DONE;
+        return Ending.COMPLETE;
       }
       Report report = Demo.run(program.getClass(), command.commandLine().getErr());
       if (output.isTable() && report.isTrue("equal")) {
@@ -69,7 +69,7 @@ public final class DemoCommand implements Callable<Integer> {
       } else {
         output.print(report);
       }
-      return report.isTrue("equal") ? ExitCodes.DONE : ExitCodes.DAMAGE;
+      return Ending.ofCheck(report.isTrue("equal"));
     } finally {
       log.setLevel(before);
     }

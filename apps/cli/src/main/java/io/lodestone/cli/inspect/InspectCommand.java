@@ -11,7 +11,7 @@ import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
@@ -68,7 +68,7 @@ import picocli.CommandLine.Spec;
       "  lodestone inspect keys requests --endpoints 10.0.0.1:2379 --watch-time 30s",
       "  lodestone inspect backup requests --endpoints 10.0.0.1:2379 --repository s3://backups/prod"
     })
-public final class InspectCommand implements Callable<Integer>, AccessOptions {
+public final class InspectCommand implements Callable<Ending>, AccessOptions {
   private static final List<String> OF_CLUSTERS =
       List.of("health", "alarms", "consistency", "leases");
 
@@ -158,7 +158,7 @@ public final class InspectCommand implements Callable<Integer>, AccessOptions {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     misuse()
         .ifPresent(
             what -> {
@@ -195,7 +195,7 @@ public final class InspectCommand implements Callable<Integer>, AccessOptions {
     if (findings.missingLogin().isPresent()) {
       throw findings.missingLogin().get();
     }
-    return run.count(Verdict.PROBLEM) > 0 ? ExitCodes.DAMAGE : ExitCodes.DONE;
+    return run.count(Verdict.PROBLEM) > 0 ? Ending.PROBLEM : Ending.COMPLETE;
   }
 
   /** Proxies count all requests. A cluster shows only its writes, by a watch. */

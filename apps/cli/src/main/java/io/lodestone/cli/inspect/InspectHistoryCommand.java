@@ -6,7 +6,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionHistory;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
       "  lodestone inspect history --repository s3://backups/prod",
       "  lodestone inspect history --repository s3://backups/prod --limit 1 --all --output json"
     })
-public final class InspectHistoryCommand implements Callable<Integer> {
+public final class InspectHistoryCommand implements Callable<Ending> {
   @Mixin private final RepositoryOption repository = new RepositoryOption();
 
   @Mixin private final LineageOption lineage = new LineageOption();
@@ -54,7 +54,7 @@ public final class InspectHistoryCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
       List<LodestoneException> unreadable = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class InspectHistoryCommand implements Callable<Integer> {
       runs.forEach(run -> add(report, run));
       unreadable.forEach(failure -> report.row("unreadable", "reason", failure.getMessage()));
       output.print(report);
-      return unreadable.isEmpty() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+      return Ending.ofCheck(unreadable.isEmpty());
     }
   }
 

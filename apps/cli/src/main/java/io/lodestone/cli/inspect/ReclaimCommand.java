@@ -9,7 +9,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.inspect.space.MemberSpace;
 import io.lodestone.inspect.space.Reclaim;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
       "  lodestone reclaim --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
       "  lodestone reclaim --endpoints 10.0.0.1:2379 --above 70 --yes --output json"
     })
-public final class ReclaimCommand implements Callable<Integer>, AccessOptions {
+public final class ReclaimCommand implements Callable<Ending>, AccessOptions {
   @Spec private CommandSpec command;
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
@@ -109,7 +109,7 @@ public final class ReclaimCommand implements Callable<Integer>, AccessOptions {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     checkUsage();
     Reclaim reclaim = Reclaim.of(cluster.toClientOptions());
     reclaim = keepRevisions.map(reclaim::keepingRevisions).orElse(reclaim);
@@ -119,19 +119,19 @@ public final class ReclaimCommand implements Callable<Integer>, AccessOptions {
     if (above.isPresent() && !plan.isAbove(above.get())) {
       say("Nothing to do: every member is below " + above.get() + " % of its quota.");
       output.print(report(plan, Optional.empty()));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     plan.steps().forEach(this::say);
     plan.warnings().forEach(warning -> say("warning: " + warning));
     if (dryRun) {
       output.print(report(plan, Optional.empty()));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     confirm();
     ReclaimResult result = reclaim.run(plan, this::say);
     say(result.summary());
     output.print(report(plan, Optional.of(result)));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private void checkUsage() {

@@ -1,7 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.migrate.Migration;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -21,15 +21,15 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate abort --config migration.yaml")
-public final class MigrateAbortCommand implements Callable<Integer> {
+public final class MigrateAbortCommand implements Callable<Ending> {
   @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
     migration.abort();
     output.print(MigrateStatusCommand.report(migration.report()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

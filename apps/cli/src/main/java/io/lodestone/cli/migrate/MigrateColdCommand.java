@@ -6,7 +6,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.SettingsFileOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.cli.restore.RestoreSourceOptions;
 import io.lodestone.migrate.ColdMigration;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
       "  lodestone migrate cold --from-snapshot-file last.db --endpoints 10.0.1.1:2379,10.0.1.2:2379",
       "  lodestone migrate cold --repository s3://backups/prod --at 12345 --endpoints 10.0.1.1:2379"
     })
-public final class MigrateColdCommand implements Callable<Integer> {
+public final class MigrateColdCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @ArgGroup(exclusive = false, heading = "Source%n")
@@ -71,7 +71,7 @@ public final class MigrateColdCommand implements Callable<Integer> {
   private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Optional<String> misuse = source.misuse();
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
@@ -99,6 +99,6 @@ public final class MigrateColdCommand implements Callable<Integer> {
             .fact("compactRevision", moved.compactRevision())
             .fact("leases", moved.leases())
             .fact("provedMembers", moved.members()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

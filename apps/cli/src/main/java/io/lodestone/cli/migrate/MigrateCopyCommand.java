@@ -7,7 +7,7 @@ import io.lodestone.cli.option.SettingsFileOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.ClusterSide;
 import io.lodestone.migrate.copy.KeyCopy;
 import io.lodestone.migrate.copy.KeyCopyOptions;
@@ -44,7 +44,7 @@ import picocli.CommandLine.ParentCommand;
       "      --prefix /app/ --to-prefix /copies/app/",
       "  lodestone migrate copy --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 --prefix /app/ --once"
     })
-public final class MigrateCopyCommand implements Callable<Integer> {
+public final class MigrateCopyCommand implements Callable<Ending> {
   @ParentCommand private MigrateCommand parent;
 
   @Mixin private final ClusterOptions source = new ClusterOptions();
@@ -107,7 +107,7 @@ public final class MigrateCopyCommand implements Callable<Integer> {
   private Duration timeout = Duration.ofMinutes(10);
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     KeyMapping mapping = new KeyMapping(prefix, toPrefix.orElse(prefix));
     KeyCopyOptions options =
         new KeyCopyOptions(
@@ -134,6 +134,6 @@ public final class MigrateCopyCommand implements Callable<Integer> {
             .fact("deletes", report.deletes())
             .fact("transactions", report.transactions())
             .fact("comparisons", report.bases()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

@@ -1,7 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
 import java.io.IOException;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate cutover --config migration.yaml")
-public final class MigrateCutoverCommand implements Callable<Integer> {
+public final class MigrateCutoverCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @ParentCommand private MigrateCommand parent;
 
@@ -37,7 +37,7 @@ public final class MigrateCutoverCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     MigrationBuilder builder = settings.builder().cutoverWhenSteady();
     Migration migration;
     MigrationSignals signals;
@@ -47,6 +47,6 @@ public final class MigrateCutoverCommand implements Callable<Integer> {
       migration.cutOver();
     }
     signals.print(output, MigrateStatusCommand.report(migration.report()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

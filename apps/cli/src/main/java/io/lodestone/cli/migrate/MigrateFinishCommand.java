@@ -1,7 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.migrate.Migration;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -25,7 +25,7 @@ import picocli.CommandLine.ParentCommand;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate finish --config migration.yaml")
-public final class MigrateFinishCommand implements Callable<Integer> {
+public final class MigrateFinishCommand implements Callable<Ending> {
   @ParentCommand private MigrateCommand parent;
 
   @Mixin private final MigrationSettings settings = new MigrationSettings();
@@ -38,7 +38,7 @@ public final class MigrateFinishCommand implements Callable<Integer> {
   private boolean force;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
     MigrationSignals signals = parent.listenForSignals(migration);
     if (force) {
@@ -47,6 +47,6 @@ public final class MigrateFinishCommand implements Callable<Integer> {
       migration.finish();
     }
     signals.print(output, MigrateStatusCommand.report(migration.report()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

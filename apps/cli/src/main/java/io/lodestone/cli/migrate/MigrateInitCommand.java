@@ -2,7 +2,7 @@ package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationOptions;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
       "  lodestone migrate init --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
       "    --to-initial-cluster m1=http://10.0.1.1:2380"
     })
-public final class MigrateInitCommand implements Callable<Integer> {
+public final class MigrateInitCommand implements Callable<Ending> {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -53,7 +53,7 @@ public final class MigrateInitCommand implements Callable<Integer> {
   private Path file = MigrationFileOption.DEFAULT_FILE;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     DurableFiles.requireAbsent(file);
     MigrationDraft draft =
         settings.migration().draft(command, DurableFiles.parent(file.toAbsolutePath()));
@@ -70,7 +70,7 @@ public final class MigrateInitCommand implements Callable<Integer> {
       output.print(
           report.fact(
               "next", "review its commands, then run: lodestone migrate plan --config " + file));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     boolean possible =
         MigratePlanCommand.addChecks(report, Migration.builder(written).build().plan());
@@ -81,6 +81,6 @@ public final class MigrateInitCommand implements Callable<Integer> {
                     ? "lodestone migrate run"
                     : "fix the problems, then run: lodestone migrate plan")
                 + (file.equals(MigrationFileOption.DEFAULT_FILE) ? "" : " --config " + file)));
-    return possible ? ExitCodes.DONE : ExitCodes.FAILED;
+    return possible ? Ending.COMPLETE : Ending.FAILED;
   }
 }

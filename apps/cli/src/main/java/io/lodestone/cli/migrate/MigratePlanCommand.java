@@ -3,7 +3,7 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.migrate.PreflightCheck;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,12 +28,12 @@ import picocli.CommandLine.Mixin;
       "  lodestone migrate plan --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
       "      --to-initial-cluster m1=http://10.0.1.1:2380 --to-data-dir /srv/new"
     })
-public final class MigratePlanCommand implements Callable<Integer> {
+public final class MigratePlanCommand implements Callable<Ending> {
   @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     List<PreflightCheck> checks = new ArrayList<>(settings.builder().build().plan());
     settings
         .migration()
@@ -43,7 +43,7 @@ public final class MigratePlanCommand implements Callable<Integer> {
     Report report = new Report();
     boolean possible = addChecks(report, checks);
     output.print(report);
-    return possible ? ExitCodes.DONE : ExitCodes.FAILED;
+    return possible ? Ending.COMPLETE : Ending.FAILED;
   }
 
   /** Returns whether the migration is possible. */

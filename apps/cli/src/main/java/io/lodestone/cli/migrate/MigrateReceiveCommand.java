@@ -1,6 +1,6 @@
 package io.lodestone.cli.migrate;
 
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.relocation.SshHosts;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.delivery.MemberReceiver;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     description = "Receives a new member's data from 'migrate run --hosts', and starts the member.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate run --config migration.yaml --hosts new1,new2,new3")
-public final class MigrateReceiveCommand implements Callable<Integer> {
+public final class MigrateReceiveCommand implements Callable<Ending> {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -55,7 +55,7 @@ public final class MigrateReceiveCommand implements Callable<Integer> {
   private boolean unusedCalls;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     if (serve) {
@@ -65,6 +65,6 @@ public final class MigrateReceiveCommand implements Callable<Integer> {
     } else {
       MemberReceiver.serve(Machine.local(), installation, in, command.commandLine().getOut());
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

@@ -2,7 +2,7 @@ package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.Migration;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import picocli.CommandLine.ParentCommand;
       "  lodestone migrate rollback --config migration.yaml",
       "  lodestone migrate rollback --config migration.yaml --merge"
     })
-public final class MigrateRollbackCommand implements Callable<Integer> {
+public final class MigrateRollbackCommand implements Callable<Ending> {
   @ParentCommand private MigrateCommand parent;
 
   @Mixin private final MigrationSettings settings = new MigrationSettings();
@@ -50,7 +50,7 @@ public final class MigrateRollbackCommand implements Callable<Integer> {
   private boolean merge;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
     MigrationSignals signals = parent.listenForSignals(migration);
     Optional<MergeReport> merged = Optional.empty();
@@ -62,7 +62,7 @@ public final class MigrateRollbackCommand implements Callable<Integer> {
     Report report = MigrateStatusCommand.report(migration.report());
     merged.ifPresent(what -> add(what, report));
     signals.print(output, report);
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private static void add(MergeReport merged, Report report) {

@@ -1,7 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.restore.DirectoryOwnerHint;
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.Migration;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
       "      --to-initial-cluster m1=http://10.0.1.1:2380 --to-data-dir /srv/new --cutover-when-steady",
       "  lodestone migrate run --config migration.yaml --listen 127.0.0.1:9380"
     })
-public final class MigrateRunCommand implements Callable<Integer> {
+public final class MigrateRunCommand implements Callable<Ending> {
   private static final Logger LOG = LoggerFactory.getLogger(MigrateRunCommand.class);
 
   @Spec private CommandSpec command;
@@ -48,7 +48,7 @@ public final class MigrateRunCommand implements Callable<Integer> {
   private Optional<Boolean> cutover = Optional.empty();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     MigrationBuilder builder = settings.builder();
     settings
         .migration()
@@ -71,6 +71,6 @@ public final class MigrateRunCommand implements Callable<Integer> {
       metrics.ifPresent(MetricsServer::close);
     }
     signals.print(output, MigrateStatusCommand.report(migration.report()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

@@ -4,7 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.migrate.LiveSide;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationActivity;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate status --config migration.yaml --output json")
-public final class MigrateStatusCommand implements Callable<Integer> {
+public final class MigrateStatusCommand implements Callable<Ending> {
   /** If the default directory exists, it is meant, whatever the default file says. */
   @Mixin
   private final MigrationSettings settings =
@@ -64,7 +64,7 @@ public final class MigrateStatusCommand implements Callable<Integer> {
   private boolean cutover;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     MigrationSpec spec = settings.migration().spec();
     MigrationDirectory opened = new MigrationDirectory(spec.run().directoryOrDefault());
     if (opened.entriesIfBegun().isEmpty() && !spec.destination().access().endpoints().isEmpty()) {
@@ -83,7 +83,7 @@ public final class MigrateStatusCommand implements Callable<Integer> {
     ActivityFacts.add(report, activity);
     opened.warnings().forEach(warning -> report.row("warnings", "warning", warning));
     output.print(report);
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private static LodestoneException withoutJournal(MigrationDirectory directory, LiveSide found) {

@@ -6,7 +6,7 @@ import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.SettingsFileOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.EtcdConnection;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
       "  lodestone migrate v2 --from http://10.0.0.1:2379 --endpoints 10.0.1.1:2379",
       "  lodestone migrate v2 --from http://10.0.0.1:2379 --path /config --to-prefix /v2 --endpoints 10.0.1.1:2379"
     })
-public final class MigrateV2Command implements Callable<Integer> {
+public final class MigrateV2Command implements Callable<Ending> {
   @Option(
       names = "--from",
       required = true,
@@ -103,7 +103,7 @@ public final class MigrateV2Command implements Callable<Integer> {
   private final SettingsFileOption config = new SettingsFileOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     ClientOptions source =
         destination
             .choice()
@@ -131,7 +131,7 @@ public final class MigrateV2Command implements Callable<Integer> {
             .fact("deleted", report.deleted())
             .fact("leases", report.leases())
             .fact("v2Index", report.index()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   /** The directory with a slash before it and none after it. */

@@ -6,7 +6,7 @@ import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSide;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
       "  lodestone migrate verify --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
       "      --sample 10000 --kubernetes"
     })
-public final class MigrateVerifyCommand implements Callable<Integer> {
+public final class MigrateVerifyCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @Mixin private final ClusterOptions source = new ClusterOptions();
@@ -107,7 +107,7 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     MigrationSpec file = config.read(command, Optional.empty());
     ClusterChoice choice =
         new ClusterChoice(source.given().or(file.source()), Program.of(command).access());
@@ -125,7 +125,7 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
     }
   }
 
-  private int compare(EtcdConnection theirs, EtcdConnection ours, Path work)
+  private Ending compare(EtcdConnection theirs, EtcdConnection ours, Path work)
       throws IOException, InterruptedException {
     ClusterComparison comparison = new ClusterComparison(theirs, ours, work);
     ComparisonResult finding =
@@ -148,7 +148,7 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
       add(objects, report);
     }
     output.print(report);
-    return equal ? ExitCodes.DONE : ExitCodes.DAMAGE;
+    return Ending.ofCheck(equal);
   }
 
   private static Report report(ComparisonResult finding, boolean equal) {

@@ -1,7 +1,7 @@
 package io.lodestone.cli.operator;
 
 import io.lodestone.cli.option.CommaList;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.operator.LodestoneOperator;
 import io.lodestone.operator.OperatorOptions;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
       "  lodestone operator --pod-template /etc/lodestone/pod.yaml --listen :9379",
       "  lodestone operator --pod-template /etc/lodestone/pod.yaml --namespaces shop,kube-system"
     })
-public final class OperatorCommand implements Callable<Integer> {
+public final class OperatorCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @ParentCommand private Program program;
 
@@ -102,7 +102,7 @@ public final class OperatorCommand implements Callable<Integer> {
   private Map<String, String> jobAccountAnnotations = new LinkedHashMap<>();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Path template =
         podTemplate.orElseThrow(
             () ->
@@ -121,6 +121,6 @@ public final class OperatorCommand implements Callable<Integer> {
                     Set.copyOf(identityNamespaces), jobAccount, jobAccountAnnotations)));
     program.shutdown().onStop(operator::stop);
     operator.run();
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

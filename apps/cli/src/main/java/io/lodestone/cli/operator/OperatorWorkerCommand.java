@@ -3,7 +3,7 @@ package io.lodestone.cli.operator;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.operator.LodestoneOperator;
 import io.lodestone.operator.job.JobChannel;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     description = "Runs the restore or migration inside a Job that the operator created.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone operator worker restore --job before-noon-restore")
-public final class OperatorWorkerCommand implements Callable<Integer> {
+public final class OperatorWorkerCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @Parameters(paramLabel = "KIND", description = "restore, migration or seed")
@@ -45,21 +45,21 @@ public final class OperatorWorkerCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     try (KubernetesClient client = LodestoneOperator.connect()) {
       JobChannel job = new JobChannel(client, client.getNamespace(), name);
       if (kind == WorkerKind.RESTORE) {
         new RestoreWorker(job).run();
-        return ExitCodes.DONE;
+        return Ending.COMPLETE;
       }
       if (kind == WorkerKind.SEED) {
         new SeedWorker(job).run();
-        return ExitCodes.DONE;
+        return Ending.COMPLETE;
       }
       MigrationWorker worker = new MigrationWorker(job);
       Program.of(command).shutdown().onStop(worker::stop);
       // Kubernetes replaces a pod only if it has failed.
-      return worker.run() ? ExitCodes.DONE : ExitCodes.FAILED;
+      return worker.run() ? Ending.COMPLETE : Ending.FAILED;
     } catch (KubernetesClientException e) {
       throw new LodestoneException(
           "cannot read the Job " + name + ": " + e.getMessage(),

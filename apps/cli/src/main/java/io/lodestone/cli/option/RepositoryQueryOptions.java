@@ -2,7 +2,7 @@ package io.lodestone.cli.option;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.cli.hint.Hints;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.repository.BackupContents;
@@ -60,19 +60,19 @@ public final class RepositoryQueryOptions {
     }
   }
 
-  /** Answers one question, and returns the exit code: 1 if something is not there. */
+  /** Answers one question. It has failed if something is not there. */
   public interface Query {
-    int answer(Chosen backup) throws IOException;
+    Ending answer(Chosen backup) throws IOException;
   }
 
   /** Answers a question about the lineage that has {@code target}. */
-  public int ask(RecoveryTarget target, Query question) throws IOException {
+  public Ending ask(RecoveryTarget target, Query question) throws IOException {
     return withBackup(
         (cached, resolver) -> answer(cached, resolver, target, question, /* namesOthers= */ false));
   }
 
   /** Answers a question about the time from {@code target} to the end of the backup. */
-  public int askSince(RecoveryTarget target, Query question) throws IOException {
+  public Ending askSince(RecoveryTarget target, Query question) throws IOException {
     return ask(
         target,
         chosen -> {
@@ -84,19 +84,19 @@ public final class RepositoryQueryOptions {
   }
 
   /** Answers from the whole lineage, and names the others, which may hold earlier changes. */
-  public int askAboutHistory(Query question) throws IOException {
+  public Ending askAboutHistory(Query question) throws IOException {
     return withBackup(
         (cached, resolver) ->
             answer(cached, resolver, RecoveryTarget.NEWEST, question, /* namesOthers= */ true));
   }
 
-  /** Answers from Kubernetes objects, and returns the exit code. */
+  /** Answers from Kubernetes objects. */
   public interface ObjectsQuery {
-    int answer(SelectedObjects objects) throws IOException;
+    Ending answer(SelectedObjects objects) throws IOException;
   }
 
   /** Answers from the objects to show. */
-  public int askAboutObjects(
+  public Ending askAboutObjects(
       RecoveryTarget target,
       ObjectQuery wanted,
       KubernetesStorageOptions storage,
@@ -106,7 +106,7 @@ public final class RepositoryQueryOptions {
   }
 
   /** Answers for a command that writes the objects into a cluster. */
-  public int askToRestore(
+  public Ending askToRestore(
       RecoveryTarget target,
       ObjectQuery wanted,
       KubernetesStorageOptions storage,
@@ -119,7 +119,7 @@ public final class RepositoryQueryOptions {
     SelectedObjects of(SelectedObjects.Source source) throws IOException;
   }
 
-  private int ask(
+  private Ending ask(
       RecoveryTarget target,
       KubernetesStorageOptions storage,
       ObjectsChoice choice,
@@ -129,17 +129,17 @@ public final class RepositoryQueryOptions {
         (cached, resolver) -> {
           try (SelectedObjects objects = choice.of(storage.source(cached, resolver, spool()))) {
             warnOfLag(cached, objects.lineage(), target);
-            int code = question.answer(objects);
-            if (code == ExitCodes.FAILED) {
+            Ending ending = question.answer(objects);
+            if (ending.equals(Ending.FAILED)) {
               nameOthers(resolver, objects.lineage());
             }
-            return code;
+            return ending;
           }
         });
   }
 
   /** Answers from keys and prefixes. A point before a deletion means their own deletion. */
-  public int askAboutKeys(
+  public Ending askAboutKeys(
       RecoveryTarget target, List<ByteString> keys, List<ByteString> prefixes, KeysQuery question)
       throws IOException {
     Optional<DeletionChoice> choice = DeletionChoice.of(target);
@@ -162,13 +162,13 @@ public final class RepositoryQueryOptions {
         });
   }
 
-  /** Answers from the state of some keys, and returns the exit code. */
+  /** Answers from the state of some keys. */
   public interface KeysQuery {
-    int answer(BackupContents contents, BackupState state) throws IOException;
+    Ending answer(BackupContents contents, BackupState state) throws IOException;
   }
 
   /** Answers a question about another snapshot than that of {@code --repository}. */
-  public int askSnapshot(String address, Query question) throws IOException {
+  public Ending askSnapshot(String address, Query question) throws IOException {
     try (Repository opened = repository.openSnapshot(address)) {
       RepositorySource point = opened.resolver(Clock.systemUTC()).toRead(RecoveryTarget.NEWEST);
       return question.answer(new Chosen(opened, point, opened.contents(point.lineage(), spool())));
@@ -180,10 +180,10 @@ public final class RepositoryQueryOptions {
   }
 
   private interface Work {
-    int on(Repository cached, LineageResolver resolver) throws IOException;
+    Ending on(Repository cached, LineageResolver resolver) throws IOException;
   }
 
-  private int withBackup(Work work) throws IOException {
+  private Ending withBackup(Work work) throws IOException {
     try (Repository opened = repository.open()) {
       second.addTo(opened);
       Repository cached =
@@ -192,7 +192,7 @@ public final class RepositoryQueryOptions {
     }
   }
 
-  private int answer(
+  private Ending answer(
       Repository cached,
       LineageResolver resolver,
       RecoveryTarget target,
@@ -201,12 +201,12 @@ public final class RepositoryQueryOptions {
       throws IOException {
     RepositorySource point = resolver.toRead(target);
     warnOfLag(cached, point.lineage(), target);
-    int code =
+    Ending ending =
         question.answer(new Chosen(cached, point, cached.contents(point.lineage(), spool())));
-    if (namesOthers || code == ExitCodes.FAILED) {
+    if (namesOthers || ending.equals(Ending.FAILED)) {
       nameOthers(resolver, point.lineage());
     }
-    return code;
+    return ending;
   }
 
   /** The answer for a revision or a time does not depend on where the backup ends. */

@@ -94,7 +94,6 @@ public record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
 
   private static LodestoneException notConfirmed() {
     return new LodestoneException(
-        "nothing was stopped or moved, because the plan was not confirmed",
-        "answer yes, or pass --yes");
+        "nothing was changed, because the plan was not confirmed", "answer yes, or pass --yes");
   }
 }

@@ -4,7 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Harm;
 import io.lodestone.api.Quantities;
+import io.lodestone.api.RedactedAddresses;
+import io.lodestone.api.Shortfall;
+import io.lodestone.cli.hint.Hints;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -85,6 +89,26 @@ public final class Report {
   public Report list(String name) {
     lists.computeIfAbsent(name, any -> new ArrayList<>());
     return this;
+  }
+
+  /** Adds the list {@code harms} for programs. People get them from the runner. */
+  public Report harms(List<Harm> harms) {
+    harms.forEach(
+        harm -> row("harms", "kind", harm.kind().label(), "description", harm.description()));
+    return list("harms").omitFromText("harms");
+  }
+
+  /** Adds the list {@code shortfalls} for programs. People get them when the command ends. */
+  public Report shortfalls(List<Shortfall> shortfalls) {
+    for (Shortfall shortfall : shortfalls) {
+      row(
+          "shortfalls",
+          "description",
+          RedactedAddresses.text(shortfall.description()),
+          "hint",
+          Hints.of(shortfall.hint(), shortfall.remedies()));
+    }
+    return list("shortfalls").omitFromText("shortfalls");
   }
 
   /** Whether the fact {@code name} exists and is true. */

@@ -4,40 +4,51 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.Shortfall;
 import io.lodestone.cli.hint.Hints;
-import io.lodestone.cli.output.Report;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** How a command that has run to its end turned out. Only one without a shortfall exits with 0. */
+/**
+ * What a command returns if it has run to its end. It decides the exit code.
+ *
+ * @param printed the worst that the command's own output has reported
+ * @param shortfalls what is undone or unproved; the program prints these last
+ */
 @NullMarked
-public record Outcome(List<Shortfall> shortfalls) {
-  public static final Outcome COMPLETE = new Outcome(List.of());
+public record Ending(Finding printed, List<Shortfall> shortfalls) {
+  public static final Ending COMPLETE = new Ending(Finding.NONE, List.of());
 
-  public Outcome {
+  /** The command has printed why it has no result, such as that the key does not exist. */
+  public static final Ending FAILED = new Ending(Finding.FAILURE, List.of());
+
+  /** The command has printed damage, a difference or a failed proof. */
+  public static final Ending PROBLEM = new Ending(Finding.PROBLEM, List.of());
+
+  public enum Finding {
+    NONE,
+    FAILURE,
+    PROBLEM
+  }
+
+  public Ending {
     shortfalls = List.copyOf(shortfalls);
   }
 
-  /** Adds the list {@code shortfalls} for programs. People get them from {@link #finish}. */
-  public Report addTo(Report report) {
-    for (Shortfall shortfall : shortfalls) {
-      report.row(
-          "shortfalls",
-          "description",
-          RedactedAddresses.text(shortfall.description()),
-          "hint",
-          Hints.of(shortfall.hint(), shortfall.remedies()));
-    }
-    return report.list("shortfalls").omitFromText("shortfalls");
+  public static Ending with(List<Shortfall> shortfalls) {
+    return new Ending(Finding.NONE, shortfalls);
   }
 
-  /** Prints each shortfall with its hint, and returns the exit code. Print nothing afterwards. */
-  public int finish(PrintWriter err) {
+  /** Returns the ending of a check whose findings have been printed. */
+  public static Ending ofCheck(boolean passed) {
+    return passed ? COMPLETE : PROBLEM;
+  }
+
+  /** Prints each shortfall with its hint. */
+  public void printShortfalls(PrintWriter err) {
     for (Shortfall shortfall : shortfalls) {
       err.println("error: " + KeyText.visible(RedactedAddresses.text(shortfall.description())));
       err.println("hint:  " + Hints.of(shortfall.hint(), shortfall.remedies()));
     }
     err.flush();
-    return shortfalls.isEmpty() ? ExitCodes.DONE : ExitCodes.DAMAGE;
   }
 }

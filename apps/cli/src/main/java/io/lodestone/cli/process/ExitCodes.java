@@ -24,6 +24,15 @@ public final class ExitCodes {
 
   private ExitCodes() {}
 
+  /** Returns 0 only for a command that has left nothing undone, and has found no problem. */
+  public static int of(Ending ending) {
+    return switch (ending.printed()) {
+      case FAILURE -> FAILED;
+      case PROBLEM -> DAMAGE;
+      case NONE -> ending.shortfalls().isEmpty() ? DONE : DAMAGE;
+    };
+  }
+
   public static int of(LodestoneException failure) {
     if (failure instanceof InvalidConfigException) {
       return CommandLine.ExitCode.USAGE;

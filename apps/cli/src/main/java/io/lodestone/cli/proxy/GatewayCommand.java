@@ -3,7 +3,7 @@ package io.lodestone.cli.proxy;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.EtcdctlVariables;
 import io.lodestone.cli.option.UsageErrors;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.Endpoint;
 import io.lodestone.server.gateway.TcpGateway;
@@ -39,7 +39,7 @@ import picocli.CommandLine.TypeConversionException;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone gateway --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 --listen-addr 127.0.0.1:23790")
-public final class GatewayCommand implements Callable<Integer> {
+public final class GatewayCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @ParentCommand private Program program;
 
@@ -108,7 +108,7 @@ public final class GatewayCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Ending call() throws InterruptedException {
     if (start.filter(word -> !word.equals("start")).isPresent()) {
       throw new ParameterException(
           command.commandLine(),
@@ -136,7 +136,7 @@ public final class GatewayCommand implements Callable<Integer> {
       String at = listening.getHostString() + ":" + listening.getPort();
       command.commandLine().getErr().println("listening on " + at);
       stopped.await();
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

@@ -4,7 +4,7 @@ import io.lodestone.api.proxypb.ProxyStatusResponse;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.ProxyAdminClient;
@@ -36,7 +36,7 @@ final class ProxyAdminOptions {
   }
 
   /** Sends a call to each proxy of {@code --endpoints} in turn, and prints their states. */
-  int run(Function<ProxyAdminClient, ProxyStatusResponse> call) throws IOException {
+  Ending run(Function<ProxyAdminClient, ProxyStatusResponse> call) throws IOException {
     ClientOptions options = proxies.toClientOptions();
     Optional<String> token = Optional.of(TextFile.secret(tokenFile, tokenFile.toString()));
     Report report = new Report();
@@ -52,7 +52,7 @@ final class ProxyAdminOptions {
         output.print(report);
       }
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private static void add(Report report, Endpoint proxy, ProxyStatusResponse status) {

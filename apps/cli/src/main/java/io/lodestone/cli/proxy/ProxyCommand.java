@@ -3,7 +3,7 @@ package io.lodestone.cli.proxy;
 import com.google.protobuf.ByteString;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.UsageErrors;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.ProgramLogging;
 import io.lodestone.proxy.ProxyConfig;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
       "  lodestone proxy --namespace /tenant-a --max-requests-per-second 500 --max-range-keys 10000",
       "  lodestone inspect requests --endpoints 127.0.0.1:23790"
     })
-public final class ProxyCommand implements Callable<Integer> {
+public final class ProxyCommand implements Callable<Ending> {
 
   @Spec private CommandSpec command;
   @ParentCommand private Program program;
@@ -164,7 +164,7 @@ public final class ProxyCommand implements Callable<Integer> {
   private boolean pprof;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     ProxyConfig config = toConfig();
     if (debug) {
       ProgramLogging.debug();
@@ -176,7 +176,7 @@ public final class ProxyCommand implements Callable<Integer> {
       command.commandLine().getErr().println("listening on " + proxy.url());
       stopped.await();
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private ProxyConfig toConfig() throws IOException {

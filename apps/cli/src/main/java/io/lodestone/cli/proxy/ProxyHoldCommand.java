@@ -1,6 +1,7 @@
 package io.lodestone.cli.proxy;
 
 import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.process.Ending;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone proxy hold --for 10s --endpoints 10.0.1.1:23790,10.0.1.2:23790 --admin-token-file token")
-public final class ProxyHoldCommand implements Callable<Integer> {
+public final class ProxyHoldCommand implements Callable<Ending> {
   @Option(
       names = "--for",
       paramLabel = "TIME",
@@ -32,7 +33,7 @@ public final class ProxyHoldCommand implements Callable<Integer> {
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     return proxies.run(proxy -> proxy.holdWrites(duration));
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.cli.proxy;
 
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.ProxyAdminClient;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,11 +17,11 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone proxy status --endpoints 10.0.1.1:23790,10.0.1.2:23790 --admin-token-file token")
-public final class ProxyStatusCommand implements Callable<Integer> {
+public final class ProxyStatusCommand implements Callable<Ending> {
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     return proxies.run(ProxyAdminClient::status);
   }
 }

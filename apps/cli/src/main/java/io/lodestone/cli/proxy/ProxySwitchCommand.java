@@ -1,6 +1,7 @@
 package io.lodestone.cli.proxy;
 
 import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.Endpoint;
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone proxy switch --to-endpoints 10.0.2.1:2379 --endpoints 10.0.1.1:23790 --admin-token-file token")
-public final class ProxySwitchCommand implements Callable<Integer> {
+public final class ProxySwitchCommand implements Callable<Ending> {
   @Option(
       names = "--to-endpoints",
       required = true,
@@ -41,7 +42,7 @@ public final class ProxySwitchCommand implements Callable<Integer> {
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     List<Endpoint> members = proxies.parseEndpoints("--to-endpoints", endpoints);
     return proxies.run(proxy -> force ? proxy.forceSwitch(members) : proxy.switchCluster(members));
   }

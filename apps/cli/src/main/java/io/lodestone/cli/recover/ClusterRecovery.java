@@ -2,7 +2,7 @@ package io.lodestone.cli.recover;
 
 import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.Outcome;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.restore.LeaseHolderReport;
 import io.lodestone.restore.recover.RecoveredMember;
 import io.lodestone.restore.recover.Recovery;
@@ -19,7 +19,7 @@ import java.util.Optional;
 record ClusterRecovery(PointOptions options, AcceptOption accept, PrintWriter err)
     implements RecoverySession.Work {
   @Override
-  public Outcome run(RecoverySession session) throws IOException, InterruptedException {
+  public Ending run(RecoverySession session) throws IOException, InterruptedException {
     Recovery recovery = session.recovery();
     RecoveryDisplay display = session.display();
     options.applyTo(recovery);
@@ -41,7 +41,7 @@ record ClusterRecovery(PointOptions options, AcceptOption accept, PrintWriter er
                   report.row(
                       "harms", "kind", harm.kind().label(), "description", harm.description()));
       session.output().print(report.list("harms").omitFromText("harms"));
-      return Outcome.COMPLETE;
+      return Ending.COMPLETE;
     }
     recovery.accepting(accept.consentTo(recovery.harms(), session.questions()));
     if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
@@ -49,11 +49,13 @@ record ClusterRecovery(PointOptions options, AcceptOption accept, PrintWriter er
     }
     List<RecoveredMember> members = recovery.run();
     RecoveryOutcome result = recovery.outcome();
-    Outcome outcome = new Outcome(result.shortfalls());
+    Ending outcome = Ending.with(result.shortfalls());
     Report report =
         RecoveryReports.of(overview.plan(), point)
             .fact("backup", RecoveryReports.label(result.backup()));
-    session.output().print(outcome.addTo(RecoveryReports.withMembers(report, members)));
+    session
+        .output()
+        .print(RecoveryReports.withMembers(report, members).shortfalls(outcome.shortfalls()));
     display.nextSteps(overview, result);
     return outcome;
   }

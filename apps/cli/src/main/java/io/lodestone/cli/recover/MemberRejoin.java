@@ -1,7 +1,7 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.Outcome;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.Rejoin;
@@ -15,7 +15,7 @@ import java.util.List;
  */
 record MemberRejoin(List<String> via) implements RecoverySession.Work {
   @Override
-  public Outcome run(RecoverySession session) throws IOException, InterruptedException {
+  public Ending run(RecoverySession session) throws IOException, InterruptedException {
     Recovery recovery = session.recovery();
     RecoveryDisplay display = session.display();
 
@@ -36,8 +36,8 @@ record MemberRejoin(List<String> via) implements RecoverySession.Work {
             .fact("hashKv", String.valueOf(result.hashKv()))
             .fact("aside", result.aside());
       }
-      Outcome outcome = new Outcome(member.shortfalls());
-      session.output().print(outcome.addTo(report));
+      Ending outcome = Ending.with(member.shortfalls());
+      session.output().print(report.shortfalls(outcome.shortfalls()));
       if (!session.dryRun()) {
         display.printLeftToDo();
       }

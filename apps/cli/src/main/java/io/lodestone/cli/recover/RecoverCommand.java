@@ -7,8 +7,7 @@ import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Questions;
-import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.cli.process.Outcome;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.RepositoryRequest;
@@ -60,7 +59,7 @@ import picocli.CommandLine.Spec;
       "  lodestone recover --hosts root@cp1",
       "  lodestone recover --undo"
     })
-public final class RecoverCommand implements Callable<Integer>, AccessOptions {
+public final class RecoverCommand implements Callable<Ending>, AccessOptions {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -191,7 +190,7 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     return switch (mode()) {
       case SERVE -> serve();
       case STATEFUL_SET -> recoverStatefulSet();
@@ -204,18 +203,18 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
     };
   }
 
-  private int serve() throws IOException, InterruptedException {
+  private Ending serve() throws IOException, InterruptedException {
     Recovery.serve(
         Machine.local(), DataDirectorySink::new, standardInput(), command.commandLine().getOut());
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
-  private int repair() throws IOException, InterruptedException {
+  private Ending repair() throws IOException, InterruptedException {
     output.print(new RepairBeforeStart(command, machines, source::open).run());
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
-  private int recoverStatefulSet() throws IOException, InterruptedException {
+  private Ending recoverStatefulSet() throws IOException, InterruptedException {
     StatefulSetRecovery recovery =
         new StatefulSetRecovery(
             statefulSet,
@@ -232,13 +231,13 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
         client -> dryRun ? recovery.printManifests(client) : recovery.run(client, yes));
   }
 
-  private int onMachines(RecoverySession.Work work) throws IOException, InterruptedException {
+  private Ending onMachines(RecoverySession.Work work) throws IOException, InterruptedException {
     Questions questions =
         new Questions(
             standardInput(),
             command.commandLine().getErr(),
             !yes && ProgressDisplay.isShown() && !source.readsStandardInput());
-    Outcome outcome;
+    Ending outcome;
     try (RecoveryDisplay display = new RecoveryDisplay(command);
         Recovery recovery =
             Recovery.from(
@@ -252,7 +251,7 @@ public final class RecoverCommand implements Callable<Integer>, AccessOptions {
           .reportingTo(display);
       outcome = work.run(new RecoverySession(recovery, display, questions, output, yes, dryRun));
     }
-    return outcome.finish(command.commandLine().getErr());
+    return outcome;
   }
 
   private static BufferedReader standardInput() {

@@ -2,7 +2,7 @@ package io.lodestone.cli.recover;
 
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Questions;
-import io.lodestone.cli.process.Outcome;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.restore.recover.Recovery;
 import java.io.IOException;
 
@@ -21,7 +21,7 @@ record RecoverySession(
     boolean dryRun) {
   /** One of those commands. */
   interface Work {
-    Outcome run(RecoverySession session) throws IOException, InterruptedException;
+    Ending run(RecoverySession session) throws IOException, InterruptedException;
   }
 
   /** Returns only if a person has agreed. */

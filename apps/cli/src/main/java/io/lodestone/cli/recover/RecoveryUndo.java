@@ -1,7 +1,7 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.Outcome;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.restore.recover.RecoveredMember;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoveryPlan;
@@ -12,13 +12,13 @@ import java.util.List;
 /** Implements {@code recover --undo}, which also cancels a rejoin that was interrupted. */
 final class RecoveryUndo implements RecoverySession.Work {
   @Override
-  public Outcome run(RecoverySession session) throws IOException, InterruptedException {
+  public Ending run(RecoverySession session) throws IOException, InterruptedException {
     Recovery recovery = session.recovery();
     RecoveryDisplay display = session.display();
 
     if (recovery.hasInterruptedRejoin()) {
       cancelRejoin(session);
-      return Outcome.COMPLETE;
+      return Ending.COMPLETE;
     }
     UndoOverview undo = recovery.planUndo();
     RecoveryPlan plan = undo.undone();
@@ -30,7 +30,7 @@ final class RecoveryUndo implements RecoverySession.Work {
           .print(
               withRevision(RecoveryReports.of(plan, plan.point()), undo)
                   .omitFromText("restoredRevision"));
-      return Outcome.COMPLETE;
+      return Ending.COMPLETE;
     }
     session.confirm();
     List<RecoveredMember> members = recovery.undo();
@@ -38,10 +38,12 @@ final class RecoveryUndo implements RecoverySession.Work {
         session.output().isTable()
             ? new Report()
             : withRevision(RecoveryReports.of(plan, plan.point()), undo);
-    Outcome outcome = new Outcome(recovery.outcome().shortfalls());
+    Ending outcome = Ending.with(recovery.outcome().shortfalls());
     session
         .output()
-        .print(outcome.addTo(RecoveryReports.withMembers(report.fact("undone", true), members)));
+        .print(
+            RecoveryReports.withMembers(report.fact("undone", true), members)
+                .shortfalls(outcome.shortfalls()));
     display.afterUndo(undo);
     return outcome;
   }

@@ -4,7 +4,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
@@ -48,7 +48,7 @@ final class RehearsalOptions {
     return requested;
   }
 
-  int run(SourceOptions source, CommandSpec command, OutputOption output)
+  Ending run(SourceOptions source, CommandSpec command, OutputOption output)
       throws IOException, InterruptedException {
     ResolvedRepository from =
         source
@@ -63,7 +63,7 @@ final class RehearsalOptions {
     }
   }
 
-  private int run(
+  private Ending run(
       Repository repository,
       Optional<String> lineage,
       Path scratch,
@@ -101,6 +101,6 @@ final class RehearsalOptions {
           check.detail());
     }
     output.print(report);
-    return outcome.passed() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+    return Ending.ofCheck(outcome.passed());
   }
 }

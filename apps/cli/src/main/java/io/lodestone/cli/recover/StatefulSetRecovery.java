@@ -6,8 +6,7 @@ import io.lodestone.api.Shortfall;
 import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.cli.process.Outcome;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.operator.client.StatefulSetClient;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.operator.client.SubmittedRestore;
@@ -30,12 +29,12 @@ record StatefulSetRecovery(
     MachineOptions machines,
     OutputOption output,
     PrintWriter err) {
-  int printManifests(StatefulSetClient client) throws IOException {
+  Ending printManifests(StatefulSetClient client) throws IOException {
     output.printManifests(StatefulSetRestore.of(client, source).manifests(volumes));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
-  int run(StatefulSetClient client, boolean confirmed) throws IOException, InterruptedException {
+  Ending run(StatefulSetClient client, boolean confirmed) throws IOException, InterruptedException {
     StatefulSetRestore restore = StatefulSetRestore.of(client, source);
     SubmittedRestore submitted =
         restore.submit(volumes, machines.quorumTimeout().orElse(SubmittedRestore.DEFAULT_PATIENCE));
@@ -49,9 +48,10 @@ record StatefulSetRecovery(
     }
     RestoreResource done = submitted.awaitEnd();
     Backup backup = resumeBackup(client, restore, done);
-    Outcome outcome = new Outcome(shortfalls(client, done.getStatus(), backup));
-    output.print(outcome.addTo(report(done.getStatus(), backup, client.podNames())));
-    return outcome.finish(err);
+    Ending outcome = Ending.with(shortfalls(client, done.getStatus(), backup));
+    output.print(
+        report(done.getStatus(), backup, client.podNames()).shortfalls(outcome.shortfalls()));
+    return outcome;
   }
 
   private boolean isCopy(RestoreResource restore) {

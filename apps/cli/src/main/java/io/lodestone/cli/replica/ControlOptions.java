@@ -3,7 +3,7 @@ package io.lodestone.cli.replica;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
@@ -34,7 +34,7 @@ final class ControlOptions {
   @Mixin private final ClusterOptions access = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
-  int run(Call call) throws IOException, InterruptedException {
+  Ending run(Call call) throws IOException, InterruptedException {
     try (EtcdConnection standby = replica.connect(access)) {
       ReplicaControl control = new ReplicaControl(standby);
       ReplicaState state = call.on(control);
@@ -45,6 +45,6 @@ final class ControlOptions {
       output.print(report);
       holders.ifPresent(found -> found.warnBeforePromotion(command.commandLine().getErr()));
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 }

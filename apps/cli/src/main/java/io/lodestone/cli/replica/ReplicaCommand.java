@@ -6,7 +6,7 @@ import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.option.RepositoryOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.store.StoreCommand;
 import io.lodestone.replica.Replica;
@@ -67,7 +67,7 @@ import picocli.CommandLine.Unmatched;
       "  lodestone replica status --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379",
       "  lodestone replica verify --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379"
     })
-public final class ReplicaCommand implements Callable<Integer>, AccessOptions {
+public final class ReplicaCommand implements Callable<Ending>, AccessOptions {
 
   private static final List<String> OF_PEERS =
       List.of("--listen-peer-urls", "--initial-advertise-peer-urls");
@@ -175,7 +175,7 @@ public final class ReplicaCommand implements Callable<Integer>, AccessOptions {
   @Unmatched private List<String> flags = new ArrayList<>();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     if (isStandby()) {
       return runStandby();
     }
@@ -201,7 +201,7 @@ public final class ReplicaCommand implements Callable<Integer>, AccessOptions {
         .forCluster(from.cluster());
   }
 
-  private int runStandby() throws IOException, InterruptedException {
+  private Ending runStandby() throws IOException, InterruptedException {
     requireFlagsOfStandby();
     StandbyBuilder builder =
         Standby.builder(this::openRepository)
@@ -216,7 +216,7 @@ public final class ReplicaCommand implements Callable<Integer>, AccessOptions {
     Standby standby = builder.build();
     program.shutdown().onStop(standby::stop);
     standby.run();
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private void requireFlagsOfStandby() {
@@ -265,11 +265,11 @@ public final class ReplicaCommand implements Callable<Integer>, AccessOptions {
     return forward ? builder : builder.readOnly();
   }
 
-  private int run(ReplicaBuilder builder) throws IOException, InterruptedException {
+  private Ending run(ReplicaBuilder builder) throws IOException, InterruptedException {
     Replica replica = builder.build();
     program.shutdown().onStop(replica::stop);
     replica.run();
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   static final class ModeConverter implements ITypeConverter<ReplicaMode> {

@@ -3,7 +3,7 @@ package io.lodestone.cli.replica;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.replica.LearnerRemoval;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone replica leave --data-dir /var/lib/replica --endpoints 10.0.0.1:2379,10.0.0.2:2379")
-public final class ReplicaLeaveCommand implements Callable<Integer> {
+public final class ReplicaLeaveCommand implements Callable<Ending> {
   @Option(
       names = "--data-dir",
       required = true,
@@ -36,14 +36,14 @@ public final class ReplicaLeaveCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (EtcdConnection connection = EtcdConnection.open(source.toClientOptions())) {
       long id = LearnerRemoval.leave(connection, dataDir);
       output.print(
           new Report()
               .fact("clusterId", Long.toHexString(connection.clusterId()))
               .fact("removedMember", Long.toHexString(id)));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 }

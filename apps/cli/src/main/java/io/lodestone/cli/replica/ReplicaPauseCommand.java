@@ -1,5 +1,6 @@
 package io.lodestone.cli.replica;
 
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.ReplicaControl;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -16,11 +17,11 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone replica pause --replica 127.0.0.1:2389")
-public final class ReplicaPauseCommand implements Callable<Integer> {
+public final class ReplicaPauseCommand implements Callable<Ending> {
   @Mixin private final ControlOptions replica = new ControlOptions();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     return replica.run(ReplicaControl::pause);
   }
 }

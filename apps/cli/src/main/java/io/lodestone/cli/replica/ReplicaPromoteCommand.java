@@ -4,7 +4,7 @@ import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.restore.DirectoryOwnerHint;
 import io.lodestone.cli.restore.LeaseHolderReport;
@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
       "      --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
       "  lodestone store --data-dir /var/lib/lodestone/m1 --listen-client-urls http://0.0.0.0:2379 ..."
     })
-public final class ReplicaPromoteCommand implements Callable<Integer> {
+public final class ReplicaPromoteCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @Option(
@@ -102,7 +102,7 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     if (bumpRevision < 0) {
       throw misuse("--bump-revision must not turn time back: give a number from 0 on");
     }
@@ -120,7 +120,7 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
           "--replica names a running replica and --data-dir a stopped one: give only one of them");
     }
     output.print(replicaDir.isPresent() ? copy(replicaDir.get(), storeDir.get()) : inPlace());
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private Report inPlace() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.lodestone.cli.replica;
 
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.ReplicaControl;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -13,11 +14,11 @@ import picocli.CommandLine.Mixin;
     description = "Lets a paused standby follow its backup again, with its delay.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone replica resume --replica 127.0.0.1:2389")
-public final class ReplicaResumeCommand implements Callable<Integer> {
+public final class ReplicaResumeCommand implements Callable<Ending> {
   @Mixin private final ControlOptions replica = new ControlOptions();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     return replica.run(ReplicaControl::resume);
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.cli.replica;
 
 import io.lodestone.cli.option.PointInTime;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.RecoveryTarget;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
       "  lodestone replica roll-forward --to 'before the last mass deletion'",
       "  lodestone replica roll-forward --replica 10.0.1.9:2389 --to '10 minutes ago'"
     })
-public final class ReplicaRollForwardCommand implements Callable<Integer> {
+public final class ReplicaRollForwardCommand implements Callable<Ending> {
   @Option(
       names = {"--to", "--at"},
       required = true,
@@ -32,7 +33,7 @@ public final class ReplicaRollForwardCommand implements Callable<Integer> {
   @Mixin private final ControlOptions replica = new ControlOptions();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     RecoveryTarget target = point.target();
     return replica.run(
         control -> control.rollForward(target.revision(), target.time(), target.before()));

@@ -4,7 +4,7 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone replica status --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379")
-public final class ReplicaStatusCommand implements Callable<Integer> {
+public final class ReplicaStatusCommand implements Callable<Ending> {
   /** How long a paused standby may look for leased keys that changed their holder. */
   private static final Duration HOLDER_CHECK = Duration.ofSeconds(2);
 
@@ -40,7 +40,7 @@ public final class ReplicaStatusCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     try (EtcdConnection ours = replica.connect(source)) {
       Optional<ReplicaState> sourceless =
           new ReplicaControl(ours)
@@ -59,7 +59,7 @@ public final class ReplicaStatusCommand implements Callable<Integer> {
       holders.ifPresent(found -> found.addTo(report));
       output.print(report);
       holders.ifPresent(found -> found.warnBeforePromotion(command.commandLine().getErr()));
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ClusterComparison;
 import io.lodestone.compare.ComparisonResult;
@@ -25,20 +25,20 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone replica verify --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379")
-public final class ReplicaVerifyCommand implements Callable<Integer> {
+public final class ReplicaVerifyCommand implements Callable<Ending> {
   @Mixin private final ReplicaOption replica = new ReplicaOption();
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     try (ScratchDirectory work = ScratchDirectory.create("verify");
         EtcdConnection theirs = EtcdConnection.open(source.toClientOptions());
         EtcdConnection ours = replica.connect(source)) {
       ComparisonResult outcome =
           ClusterComparison.ofReplica(theirs, ours, work.path()).newestKeys();
       output.print(report(outcome));
-      return outcome.equal() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+      return Ending.ofCheck(outcome.equal());
     }
   }
 

@@ -13,7 +13,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.repository.LogTail;
 import io.lodestone.restore.BackupPoint;
@@ -76,7 +76,7 @@ import picocli.CommandLine.Spec;
       "  # a snapshot file at revision 12345",
       "  lodestone restore --repository file:/backups/prod --at 12345 --output-file snapshot.db"
     })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @ArgGroup(exclusive = false, heading = "Source%n")
@@ -93,7 +93,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private HolderChanges holderChanges = HolderChanges.NONE;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Optional<String> misuse = source.misuse().or(target::misuse);
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
@@ -105,7 +105,7 @@ public final class RestoreCommand implements Callable<Integer> {
       LeaseHolderReport.warn(holderChanges, command.commandLine().getErr());
       showNextSteps(result, installed.result());
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private RestoreResult restore() throws IOException, InterruptedException {

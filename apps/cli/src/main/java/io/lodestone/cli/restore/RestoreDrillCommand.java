@@ -9,7 +9,7 @@ import io.lodestone.cli.option.RepositoryPointOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
       "  lodestone restore drill --repository s3://backups/prod --etcd-binary /usr/bin/etcd",
       "  lodestone restore drill --repository s3://backups/prod --compare-source --endpoints 10.0.0.1:2379"
     })
-public final class RestoreDrillCommand implements Callable<Integer>, AccessOptions {
+public final class RestoreDrillCommand implements Callable<Ending>, AccessOptions {
   @Spec private CommandSpec command;
   @Mixin private final RepositoryPointOptions point = new RepositoryPointOptions();
 
@@ -82,7 +82,7 @@ public final class RestoreDrillCommand implements Callable<Integer>, AccessOptio
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Path parent = workDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
     Optional<EtcdConnection> liveCluster =
         compareSource
@@ -103,7 +103,7 @@ public final class RestoreDrillCommand implements Callable<Integer>, AccessOptio
       }
       outcome.quotaAdvice().ifPresent(RepositoryOption.warningsOf(command));
       output.print(describe(source, outcome));
-      return outcome.report().proved() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+      return Ending.ofCheck(outcome.report().proved());
     } finally {
       liveCluster.ifPresent(EtcdConnection::close);
     }

@@ -7,7 +7,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.BackupPoint;
@@ -60,7 +60,7 @@ import picocli.CommandLine.Spec;
       "  lodestone restore keys --from-snapshot-file snapshot.db --prefix /app/ \\",
       "      --overwrite --delete-extra --endpoints 10.0.0.1:2379"
     })
-public final class RestoreKeysCommand implements Callable<Integer> {
+public final class RestoreKeysCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @ArgGroup(exclusive = false, heading = "Source%n")
@@ -128,7 +128,7 @@ public final class RestoreKeysCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Optional<String> misuse = statefulSet.isGiven() ? source.point().misuse() : source.misuse();
     if (misuse.isEmpty() && keys.isEmpty() && prefixes.isEmpty()) {
       misuse =
@@ -155,10 +155,10 @@ public final class RestoreKeysCommand implements Callable<Integer> {
           "next:  no key of the backup's newest state was missing; for keys that were deleted, add "
               + RestoreObjectsCommand.AT_DELETION);
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
-  private int restoreIntoStatefulSet() throws IOException, InterruptedException {
+  private Ending restoreIntoStatefulSet() throws IOException, InterruptedException {
     statefulSet.allowOnly(
         "--repository",
         "--keyset",

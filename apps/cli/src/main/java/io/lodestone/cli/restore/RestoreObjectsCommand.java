@@ -10,6 +10,7 @@ import io.lodestone.cli.option.RepositoryQueryOptions;
 import io.lodestone.cli.output.ObjectProblems;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.apply.ApplyPlan;
 import io.lodestone.kubernetes.apply.DryRun;
 import io.lodestone.kubernetes.apply.ObjectOutcome;
@@ -66,7 +67,7 @@ import picocli.CommandLine.Spec;
       "  lodestone restore objects deployment/web -n shop --at 48213 --overwrite \\",
       "      --repository s3://backups/prod --kubeconfig admin.conf"
     })
-public final class RestoreObjectsCommand implements Callable<Integer> {
+public final class RestoreObjectsCommand implements Callable<Ending> {
   static final String AT_DELETION = "--at 'before the last deletion'";
 
   @Spec private CommandSpec command;
@@ -121,7 +122,7 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
   private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     ObjectQuery wanted = objects.explicitQuery(arguments);
     Kubeconfig kubeconfig =
         Kubeconfig.read(
@@ -131,7 +132,7 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
         PointInTime.target(point), wanted, storage, selected -> restore(selected, kubeconfig));
   }
 
-  private int restore(SelectedObjects selected, Kubeconfig kubeconfig) throws IOException {
+  private Ending restore(SelectedObjects selected, Kubeconfig kubeconfig) throws IOException {
     ClusterObjects cluster = selected.cluster();
     ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
     ObjectRestore restore =
@@ -173,7 +174,7 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
     if (output.isTable()) {
       next.forEach(step -> output.println("next:  " + KeyText.visible(step)));
     }
-    return problems.exitCode();
+    return problems.ending();
   }
 
   private void addNextSteps(SelectedObjects selected) {

@@ -3,7 +3,7 @@ package io.lodestone.cli.restore;
 import io.lodestone.cli.option.RepositoryPointOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.restore.Restore;
@@ -32,14 +32,14 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone restore plan --repository s3://backups/prod --at 2026-11-01T12:00:00Z --output json")
-public final class RestorePlanCommand implements Callable<Integer> {
+public final class RestorePlanCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
 
   @Mixin private final RepositoryPointOptions point = new RepositoryPointOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     try (RestoreDisplay display = new RestoreDisplay(command)) {
       Restore restore = point.toRestore().reportingTo(display);
       RestorePreview.Backup backup = restore.plan().backup().orElseThrow();
@@ -58,7 +58,7 @@ public final class RestorePlanCommand implements Callable<Integer> {
                 LeaseHolderReport.warn(changes, command.commandLine().getErr());
               });
       output.print(report);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
   }
 

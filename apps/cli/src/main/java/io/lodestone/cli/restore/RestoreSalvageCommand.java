@@ -12,7 +12,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.etcdfile.salvage.SalvageReport;
 import io.lodestone.repository.objects.ObjectStores;
@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
       "  lodestone restore salvage /mnt/m1 /mnt/m2 last-night.zip --output-file saved.db",
       "  lodestone restore salvage /var/lib/etcd --repository s3://backups/prod --output-file saved.db"
     })
-public final class RestoreSalvageCommand implements Callable<Integer>, AccessOptions {
+public final class RestoreSalvageCommand implements Callable<Ending>, AccessOptions {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -88,7 +88,7 @@ public final class RestoreSalvageCommand implements Callable<Integer>, AccessOpt
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     Optional<ResolvedRepository> backup = Program.of(command).access().repository();
     Optional<String> misuse = asOf.misuse(backup);
     if (misuse.isPresent()) {
@@ -113,7 +113,7 @@ public final class RestoreSalvageCommand implements Callable<Integer>, AccessOpt
     SalvageReport report = salvage.writeTo(outputFile, doubts);
     output.print(describe(report));
     explain(report, doubts);
-    return report.isLossless() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+    return Ending.ofCheck(report.isLossless());
   }
 
   private Report describe(SalvageReport report) {

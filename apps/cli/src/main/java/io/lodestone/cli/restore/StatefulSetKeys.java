@@ -4,7 +4,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.operator.client.StatefulSetClient;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.operator.client.SubmittedRestore;
@@ -38,13 +38,13 @@ record StatefulSetKeys(
     KeyRestoreRules rules,
     int show,
     OutputOption output) {
-  int printManifests(StatefulSetClient client) throws IOException {
+  Ending printManifests(StatefulSetClient client) throws IOException {
     output.printManifests(
         StatefulSetRestore.of(client, source).manifests(spec(/* dryRun= */ false)));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
-  int run(StatefulSetClient client) throws IOException, InterruptedException {
+  Ending run(StatefulSetClient client) throws IOException, InterruptedException {
     SubmittedRestore submitted =
         StatefulSetRestore.of(client, source).submit(spec(target.canAsk()));
     RestoreResource result = submitted.awaitEnd();
@@ -56,7 +56,7 @@ record StatefulSetKeys(
       result = submitted.awaitEnd();
     }
     output.print(report(result.getStatus()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private EtcdRestoreSpec.IntoKeys spec(boolean dryRun) {

@@ -22,7 +22,7 @@ import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.operator.client.StatefulSetSetup;
@@ -72,7 +72,7 @@ import picocli.CommandLine.Spec;
       "  lodestone init s3://backups/prod --hosts root@cp2,root@cp3 --copy-program",
       "  lodestone init /mnt/backups --cluster test --endpoints 10.0.0.1:2379 --keep 'any point for 7 d'"
     })
-public final class InitCommand implements Callable<Integer> {
+public final class InitCommand implements Callable<Ending> {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -191,7 +191,7 @@ public final class InitCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     statefulSet.requireFor("--dry-run");
     if (statefulSet.isGiven()) {
       return initStatefulSet();
@@ -203,7 +203,7 @@ public final class InitCommand implements Callable<Integer> {
           machines(file, location)::receive,
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
           command.commandLine().getOut());
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     if (plain && keyset.isPresent()) {
       throw misuse("--keyset and --no-encryption cannot be used together");
@@ -231,7 +231,7 @@ public final class InitCommand implements Callable<Integer> {
       output.print(report.fact("hosts", hosts));
       sayReadiness(file, location);
       finished.ifPresent(machines::remindOfKeyset);
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     boolean isRepeated =
         repository.isPresent()
@@ -259,7 +259,7 @@ public final class InitCommand implements Callable<Integer> {
     }
     sayReadiness(file, location);
     print(machines, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private void sayReadiness(Path file, SettingsLocation location) {
@@ -307,7 +307,7 @@ public final class InitCommand implements Callable<Integer> {
     return remote.prepare(command, hosts, arguments);
   }
 
-  private int initStatefulSet() throws IOException, InterruptedException {
+  private Ending initStatefulSet() throws IOException, InterruptedException {
     statefulSet.allowOnly(
         "--keep",
         "--keyset",

@@ -6,7 +6,7 @@ import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.operator.client.RepositoryAccess;
 import io.lodestone.operator.client.StatefulSetClient;
 import io.lodestone.operator.client.StatefulSetSetup;
@@ -35,12 +35,12 @@ record StatefulSetInit(
     return urls;
   }
 
-  int printManifests(StatefulSetClient client) {
+  Ending printManifests(StatefulSetClient client) {
     output.printManifests(StatefulSetSetup.of(client, options).manifests());
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
-  int run(StatefulSetClient client, boolean confirmed) throws IOException, InterruptedException {
+  Ending run(StatefulSetClient client, boolean confirmed) throws IOException, InterruptedException {
     StatefulSetSetup setup = StatefulSetSetup.of(client, options);
     List<String> warnings = setup.restartWarnings();
     target.say("The plan:");
@@ -62,7 +62,7 @@ record StatefulSetInit(
         client,
         setup.run(),
         created.filter(any -> options.encrypts()).map(one -> one.keyset().address()));
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   private void print(

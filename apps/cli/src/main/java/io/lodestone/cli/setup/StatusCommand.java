@@ -10,7 +10,7 @@ import io.lodestone.backup.status.MachineCheck;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.operator.client.StatefulSetClient;
 import io.lodestone.operator.client.StatefulSetStatus;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
       "  lodestone status",
       "  lodestone status --quiet      # for cron: silent if all is well"
     })
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand implements Callable<Ending> {
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -77,7 +77,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     if (statefulSet.isGiven()) {
       statefulSet.allowOnly("--quiet");
       return statefulSet.run(this::showStatefulSet);
@@ -113,10 +113,10 @@ public final class StatusCommand implements Callable<Integer> {
                         only.isEmpty() || found.cluster().isEmpty() || found.cluster().equals(only))
                 .toList());
     display.print(output);
-    return display.hasProblem() ? ExitCodes.DAMAGE : ExitCodes.DONE;
+    return display.hasProblem() ? Ending.PROBLEM : Ending.COMPLETE;
   }
 
-  private int showStatefulSet(StatefulSetClient client) {
+  private Ending showStatefulSet(StatefulSetClient client) {
     Instant now = Instant.now();
     StatusDisplay display = new StatusDisplay(quiet);
     List<StatefulSetStatus> backups = StatefulSetStatus.read(client, now);
@@ -129,7 +129,7 @@ public final class StatusCommand implements Callable<Integer> {
           "'lodestone init' sets one up. If the namespace was lost, run 'lodestone recover' with --repository first");
     }
     display.print(output);
-    return display.hasProblem() ? ExitCodes.DAMAGE : ExitCodes.DONE;
+    return display.hasProblem() ? Ending.PROBLEM : Ending.COMPLETE;
   }
 
   private String thinning(AgentSettings.Cluster cluster) {

@@ -1,5 +1,6 @@
 package io.lodestone.cli.store;
 
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.server.StoreServer;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Unmatched;
       "      --advertise-client-urls http://10.0.0.1:2379",
       "  lodestone store --config-file /etc/etcd.conf.yml"
     })
-public final class StoreCommand implements Callable<Integer> {
+public final class StoreCommand implements Callable<Ending> {
 
   private static final String WARM_UP = "LODESTONE_WARM_UP";
 
@@ -62,14 +63,14 @@ public final class StoreCommand implements Callable<Integer> {
   @Unmatched private List<String> flags = new ArrayList<>();
 
   @Override
-  public Integer call() throws IOException {
+  public Ending call() throws IOException {
     if (help) {
       printHelp(command.commandLine().getOut());
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     if (version) {
       command.root().commandLine().printVersionHelp(command.commandLine().getOut());
-      return ExitCodes.DONE;
+      return Ending.COMPLETE;
     }
     endOnLostThread();
     StoreConfig config = StoreConfig.read(flags, System.getenv());
@@ -89,12 +90,12 @@ public final class StoreCommand implements Callable<Integer> {
       var unused = ended.whenComplete((nothing, failure) -> stop.countDown());
       stop.await();
       if (ended.isCompletedExceptionally()) {
-        return ExitCodes.FAILED;
+        return Ending.FAILED;
       }
     } catch (InterruptedIOException | ClosedByInterruptException | InterruptedException e) {
       log().atInfo().log("stopped during startup");
     }
-    return ExitCodes.DONE;
+    return Ending.COMPLETE;
   }
 
   /** Makes the process end if one of its threads fails. */
