@@ -23,14 +23,17 @@ public final class KeyText {
 
   /**
    * Converts a key. {@link #parse} returns the same key again, also if somebody has pasted the
-   * text: a blank at an end and a dash at the beginning are escaped.
+   * text: a space of any width at an end and a dash at the beginning are escaped.
    */
   public static String of(ByteString key) {
     String text = ofValue(key);
-    if (text.startsWith("-") || text.startsWith(" ")) {
-      text = hex(text.charAt(0)) + text.substring(1);
+    if (text.startsWith("-") || (!text.isEmpty() && Character.isSpaceChar(text.charAt(0)))) {
+      text = escape(text.charAt(0)) + text.substring(1);
     }
-    return text.endsWith(" ") ? text.substring(0, text.length() - 1) + hex(' ') : text;
+    int last = text.length() - 1;
+    return last >= 0 && Character.isSpaceChar(text.charAt(last))
+        ? text.substring(0, last) + escape(text.charAt(last))
+        : text;
   }
 
   /** Converts a value. Blanks and dashes at its ends are not escaped. */

@@ -24,6 +24,8 @@ final class KeyTextTest {
     assertThat(KeyText.of(ByteString.copyFrom(new byte[] {'a', (byte) 0xff, 0, '\\'})))
         .isEqualTo("a\\xff\\x00\\\\");
     assertThat(shown(" -a ")).isEqualTo("\\x20-a\\x20");
+    assertThat(shown("\u00a0a\u3000b\u3000")).isEqualTo("\\u00a0a\u3000b\\u3000");
+    assertThat(shown("\u3000")).isEqualTo("\\u3000");
     assertThat(shown("--all")).isEqualTo("\\x2d-all");
     assertThat(KeyText.ofValue(ByteString.copyFromUtf8("-5 "))).isEqualTo("-5 ");
     assertThat(KeyText.visible("C:\\logs\u0007")).isEqualTo("C:\\logs\\x07");
