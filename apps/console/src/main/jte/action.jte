@@ -1,3 +1,4 @@
+@import io.lodestone.api.KeyText
 @import io.lodestone.console.page.ActionPage
 @import io.lodestone.console.request.Parameters
 @import io.lodestone.console.text.Formats
@@ -21,7 +22,7 @@
           <p class="notice">${note}</p>
         @endfor
         @if(!page.options().isEmpty())
-          <form class="row" action="${frame.here().path()}" data-submits>
+          <form class="row" action="${frame.here().path()}" autocomplete="off" data-submits>
             @template.part.hidden(values = new Link("", page.parameters()).without("overwrite").without("deleteExtra").parameters())
             @for(var option : page.options())
               <label><input id="option-${option.getKey()}" type="checkbox" name="${option.getKey()}" value="true" checked="${new Parameters(page.parameters()).flag(option.getKey())}"> ${option.getValue()}</label>
@@ -32,8 +33,15 @@
         @if(!page.conditions().isEmpty())
           @template.part.conditions(conditions = page.conditions())
         @endif
-        <form class="row" method="post" action="${frame.here().path()}">
-          @template.part.hidden(values = new Link("", page.parameters()).with("csrf", frame.csrfToken()).parameters())
+        @for(var harm : page.plan().harms())
+          <p class="notice problem"><b>${Formats.sentence(KeyText.visible(harm.description()))}</b> <span>${Formats.sentence(KeyText.visible(harm.alternative()))}</span></p>
+        @endfor
+        <form class="row" method="post" action="${frame.here().path()}" autocomplete="off">
+          @template.part.hidden(values = new Link("", page.parameters()).without("clusterId").without("form").parameters())
+          @template.part.hidden(values = frame.submissionFields())
+          @if(!page.plan().harms().isEmpty())
+            <label><input type="checkbox" name="accept" value="${page.plan().harmLabels()}" required> I accept this</label>
+          @endif
           <button class="primary ${page.destroys() ? "danger" : ""}" disabled="${!page.allowed()}">${page.title().startsWith("Bring back") ? "Bring back" : page.title()}</button>
           <a class="button" href="${frame.to("").href()}" data-back>Cancel</a>
         </form>
@@ -50,6 +58,9 @@
             <li><div><span class="badge ${item.result()}">${item.result()}</span> <span><bdi class="data">${item.name()}</bdi>@if(!item.note().isEmpty())<span class="hint muted">${item.note()}</span>@endif</span></div></li>
           @endfor
         </ul>
+        @if(page.plan().moreItems() > 0)
+          <p class="foot muted">Showing the first ${page.plan().items().size()} of ${Formats.number(page.plan().items().size() + page.plan().moreItems())}.</p>
+        @endif
       </section>
     @endif
     @if(page.plan().command().isPresent())

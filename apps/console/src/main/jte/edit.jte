@@ -13,11 +13,13 @@
   @elseif(page.failure().isPresent())
     @template.part.failure(failure = page.failure().get())
   @endif
-  <form class="card padded stack" method="post" action="${frame.to("edit").path()}">
-    @template.part.hidden(values = Map.of("csrf", frame.csrfToken(), "revision", Long.toString(page.revision()), "encoding", Formats.token(page.encoding())))
+  <%-- After Back, the page has the newest revision, so the browser must not refill the text of an older one. --%>
+  <form class="card padded stack" method="post" action="${frame.to("edit").path()}" autocomplete="off">
+    @template.part.hidden(values = frame.submissionFields())
+    @template.part.hidden(values = Map.of("revision", Long.toString(page.revision()), "encoding", Formats.token(page.encoding())))
     <label class="field">Key <input class="data" name="key" value="${page.key()}" readonly="${page.revision() > 0}" required autocomplete="off" autocapitalize="off" spellcheck="false"></label>
     <%-- Browsers drop a line break at the beginning of a text area. --%>
-    <div class="field"><label for="value">Value</label><textarea id="value" class="data" name="value" rows="16" autocapitalize="off" spellcheck="false">${"\n" + page.value()}</textarea></div>
+    <div class="field"><label for="value">Value</label><textarea id="value" class="data" name="value" rows="16" autocomplete="off" autocapitalize="off" spellcheck="false">${"\n" + page.value()}</textarea></div>
     <%-- The hidden encoding says how the text is written. These buttons only ask for a conversion. --%>
     <fieldset class="row">
       <legend class="unseen">Value encoding</legend>

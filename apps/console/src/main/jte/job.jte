@@ -11,8 +11,8 @@
     <div id="job" role="status" data-live="${page.state() == Job.State.RUNNING ? "fast" : null}">
       @if(page.failure().isPresent())
         @template.part.failure(failure = page.failure().get())
-      @elseif(!page.missing().isEmpty())
-        <p class="notice warning"><b>Not everything is back.</b> <span>${page.text()}</span></p>
+      @elseif(page.state() == Job.State.INCOMPLETE)
+        <p class="notice warning"><b>${page.bringsBack() ? "Not everything is back." : "Incomplete."}</b> <span>${page.text()}</span></p>
       @elseif(page.state() == Job.State.DONE)
         <p class="notice fine"><b>Done.</b> <span>${page.text()}</span></p>
       @else
@@ -20,7 +20,7 @@
       @endif
       @if(!page.missing().isEmpty())
         <section class="card" aria-labelledby="missing-title">
-          <h2 id="missing-title">What is not back</h2>
+          <h2 id="missing-title">${page.bringsBack() ? "What is not back" : "What is left"}</h2>
           <div class="padded"><ul class="effects">
             @for(String line : page.missing())
               <li><bdi>${line}</bdi></li>

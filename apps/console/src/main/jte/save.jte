@@ -14,8 +14,9 @@
       <p class="notice warning" role="alert"><b>The current value is valid JSON, but the new one is not.</b> <span>The error is near ${page.brokenJson().get()}.</span></p>
     @endif
     <section class="card" aria-labelledby="diff-title"><h2 id="diff-title">Your changes</h2>@template.part.diff(diff = page.plan().diff().get())</section>
-    <form class="card padded stack" method="post" action="${frame.to("edit").path()}">
-      @template.part.hidden(values = Map.of("csrf", frame.csrfToken(), "key", form.key(), "revision", Long.toString(form.revision()), "encoding", Formats.token(form.encoding()), "value", form.value()))
+    <form class="card padded stack" method="post" action="${frame.to("edit").path()}" autocomplete="off">
+      @template.part.hidden(values = frame.submissionFields())
+      @template.part.hidden(values = Map.of("key", form.key(), "revision", Long.toString(form.revision()), "encoding", Formats.token(form.encoding()), "value", form.value()))
       <ul class="effects">
         @for(String effect : page.plan().effects())
           <li>${effect}</li>

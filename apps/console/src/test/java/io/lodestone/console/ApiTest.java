@@ -339,7 +339,7 @@ final class ApiTest {
 
     assertThat(again.statusCode()).isEqualTo(409);
     assertThat(Script.parse(again).at("/error/hint").asText())
-        .contains("someone else has changed it");
+        .contains("a key with this name exists already");
     assertThat(api.get("/api/v1" + PROD + "/value?key=%5Cxff").body()).isEqualTo("\0\r\n");
   }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** One change that a user has asked for, with its parameters. */
 public interface Action {
@@ -20,12 +19,8 @@ public interface Action {
   /** What the action will do and cost. Changes nothing, but may read a whole backup. */
   ActionPlan plan() throws IOException, InterruptedException;
 
-  /**
-   * Does it, and says what was done. Fails with a reason and a hint.
-   *
-   * @param progress takes a few words now and then
-   */
-  String run(Consumer<String> progress) throws IOException, InterruptedException;
+  /** Passes its operation to the runner, and says what was done. Fails with a reason and a hint. */
+  String run(JobRunner runner) throws IOException, InterruptedException;
 
   /** What {@link #run} has left undone, also if it has failed. */
   default Remainder remainder() {

@@ -11,7 +11,6 @@ import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Drops the cluster's history before a revision. */
 record CompactAction(Cluster cluster, long revision) implements Action {
@@ -84,7 +83,7 @@ record CompactAction(Cluster cluster, long revision) implements Action {
 
   /** Does not wait until the rows are deleted, which may take longer than a call may. */
   @Override
-  public String run(Consumer<String> progress) {
+  public String run(JobRunner runner) {
     CompactionResponse unused =
         cluster
             .connection()

@@ -84,9 +84,9 @@ public record CutoverAction(Cluster cluster) implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     Migration.builder(migration(cluster).options())
-        .listener(new OpeningNotice(progress))
+        .listener(new OpeningNotice(runner::progress))
         .build()
         .requestCutover();
     MigrationOverview after = progress(cluster);

@@ -7,8 +7,8 @@ import io.lodestone.console.monitor.MemberHealth;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
+import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Gives one member's free pages back to its disk. */
 record DefragmentAction(Cluster cluster, MemberHealth member) implements Action {
@@ -59,10 +59,14 @@ record DefragmentAction(Cluster cluster, MemberHealth member) implements Action 
   }
 
   @Override
-  public String run(Consumer<String> progress) {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
+    return runner.runAtomic(cluster, this::defragment);
+  }
+
+  private String defragment(EtcdConnection connection) {
     Endpoint endpoint = Endpoint.parse(member.endpoint());
     try (EtcdConnection alone =
-        cluster.connection().pinned(endpoint, Long.parseUnsignedLong(member.id(), 16))) {
+        connection.pinned(endpoint, Long.parseUnsignedLong(member.id(), 16))) {
       alone.defragment(endpoint);
       return "The database went from "
           + Formats.bytes((double) member.sizeBytes())

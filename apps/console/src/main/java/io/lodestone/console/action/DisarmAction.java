@@ -1,16 +1,22 @@
 package io.lodestone.console.action;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmResponse;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterStatus;
 import io.lodestone.console.text.Formats;
+import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Clears all alarms of one type, so that the cluster accepts writes again. */
 record DisarmAction(Cluster cluster, String alarm) implements Action {
@@ -57,21 +63,57 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) {
-    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
-    List<AlarmMember> raised =
-        cluster.connection().read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
-            .filter(member -> member.getAlarm().name().equals(alarm))
-            .toList();
-    for (AlarmMember member : raised) {
-      AlarmRequest clear =
-          AlarmRequest.newBuilder()
-              .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-              .setMemberID(member.getMemberID())
-              .setAlarm(member.getAlarm())
-              .build();
-      AlarmResponse unused = cluster.connection().write(MaintenanceGrpc.getAlarmMethod(), clear);
+  public String run(JobRunner runner) throws IOException, InterruptedException {
+    int cleared = runner.run(new Disarming(cluster.connection(), alarm));
+    return "Cleared " + Formats.count(cleared, "alarm") + ".";
+  }
+
+  /** Clears each member's alarm, and proves that none has come back. */
+  private record Disarming(EtcdConnection connection, String alarm)
+      implements Operation<Disarming.Alarms, Integer> {
+    record Alarms(Target.Cluster cluster, List<AlarmMember> raised) implements Plan {
+      @Override
+      public List<Target> targets() {
+        return List.of(cluster);
+      }
     }
-    return "Cleared " + Formats.count(raised.size(), "alarm") + ".";
+
+    @Override
+    public Alarms plan() {
+      return new Alarms(connection.target(), raised());
+    }
+
+    @Override
+    public Integer act(Alarms plan, Consent consent) {
+      connection.require(plan.cluster());
+      for (AlarmMember member : plan.raised()) {
+        AlarmRequest clear =
+            AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                .setMemberID(member.getMemberID())
+                .setAlarm(member.getAlarm())
+                .build();
+        AlarmResponse unused = connection.write(MaintenanceGrpc.getAlarmMethod(), clear);
+      }
+      return plan.raised().size();
+    }
+
+    @Override
+    public List<Shortfall> prove(Alarms plan, Integer cleared) {
+      return raised().stream()
+          .map(
+              member ->
+                  new Shortfall(
+                      "member " + Long.toHexString(member.getMemberID()) + " has the alarm again",
+                      "remove the alarm's cause first"))
+          .toList();
+    }
+
+    private List<AlarmMember> raised() {
+      AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
+      return connection.read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
+          .filter(member -> member.getAlarm().name().equals(alarm))
+          .toList();
+    }
   }
 }

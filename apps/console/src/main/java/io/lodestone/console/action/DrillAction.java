@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.function.Consumer;
 
 /** Restores a backup for a test, and keeps the proof in the repository. */
 record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implements Action {
@@ -52,14 +51,14 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     StringBuilder warnings = new StringBuilder();
     DrillReport report =
         new RepositoryDrill(
                 cluster.repository(),
                 spoolDirectory,
                 Optional.empty(),
-                rows -> progress.accept(Formats.count(rows, "row") + " restored"))
+                rows -> runner.progress(Formats.count(rows, "row") + " restored"))
             .withEtcd(cluster.backupConfig().etcdBinary())
             .warningIfReadOnly(warning -> warnings.append(' ').append(Formats.sentence(warning)))
             .run(lineage)

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -88,8 +87,8 @@ record FreeSpaceAction(Cluster cluster, long revision) implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     Reclaim reclaim = reclaim();
-    return reclaim.run(reclaim.plan(), progress).summary();
+    return reclaim.run(reclaim.plan(), runner::progress).summary();
   }
 }

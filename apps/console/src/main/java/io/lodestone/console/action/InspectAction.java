@@ -16,7 +16,6 @@ import io.lodestone.repository.Lineage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Inspects the cluster now, and keeps the findings with those of the agent. */
 record InspectAction(Cluster cluster) implements Action {
@@ -49,7 +48,7 @@ record InspectAction(Cluster cluster) implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) throws InterruptedException {
+  public String run(JobRunner runner) throws InterruptedException {
     long quota =
         cluster
             .health()

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The state of an action that was started. Immutable.
  *
  * @param text its progress while it runs, and its result when it is done
- * @param missing what a restore has not brought back
+ * @param missing what is undone or unproved
  * @param next what a person must still do
  */
 public record Job(
@@ -30,6 +30,8 @@ public record Job(
   public enum State {
     RUNNING,
     DONE,
+    /** It has run to its end, but a part is undone or unproved. */
+    INCOMPLETE,
     FAILED
   }
 
@@ -50,19 +52,19 @@ public record Job(
     };
   }
 
-  Job with(State reached, String nextText, Optional<Failure> cause, Remainder left) {
+  /** Whether the action restores keys or objects. */
+  public boolean bringsBack() {
+    return action.startsWith("restore-");
+  }
+
+  Job with(
+      State reached,
+      String nextText,
+      Optional<Failure> cause,
+      List<String> undone,
+      List<String> steps) {
     return new Job(
-        id,
-        cluster,
-        action,
-        title,
-        subject,
-        user,
-        startedAt,
-        reached,
-        nextText,
-        cause,
-        left.missing(),
-        left.next());
+        id, cluster, action, title, subject, user, startedAt, reached, nextText, cause, undone,
+        steps);
   }
 }

@@ -1,6 +1,10 @@
 package io.lodestone.console.action;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.HashCode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.console.action.Job.State;
@@ -22,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +49,17 @@ public final class Jobs implements AutoCloseable {
   @GuardedBy("this")
   private final Map<String, Job> jobs = new LinkedHashMap<>();
 
+  /** By the fingerprint of its submission. */
+  private final Cache<HashCode, Started> started =
+      CacheBuilder.newBuilder().maximumSize(MOST_KEPT).build();
+
+  private record Started(String id, CountDownLatch ended) {}
+
+  /** Makes the action of a submission. */
+  public interface ActionFactory {
+    Action create() throws IOException;
+  }
+
   /** Who asks for an action, and from where. */
   public record Caller(String user, String address) {}
 
@@ -54,11 +70,46 @@ public final class Jobs implements AutoCloseable {
 
   /**
    * Starts an action if its conditions hold, and returns its job once it has ended, or after {@code
-   * wait}.
+   * wait}. A submission that is repeated, as by a double click, gets the job of the first.
    */
-  public Job start(String name, Action action, Cluster cluster, Caller caller, Duration wait)
+  public Job start(Submission submission, ActionFactory factory, Duration wait)
       throws IOException, InterruptedException {
-    Condition.requireAll(action.conditions());
+    Optional<Started> earlier = earlier(submission);
+    Started job = earlier.isPresent() ? earlier.get() : startIfAllowed(submission, factory);
+    boolean unused = job.ended.await(wait.toMillis(), TimeUnit.MILLISECONDS);
+    return find(job.id);
+  }
+
+  private Started startIfAllowed(Submission submission, ActionFactory factory) throws IOException {
+    try {
+      Submission.requireSameCluster(submission.cluster(), submission.parameters());
+      Action action = factory.create();
+      Condition.requireAll(action.conditions());
+      return launch(submission, action);
+    } catch (LodestoneException e) {
+      // The first of two clicks may have changed what the second one has checked.
+      return earlier(submission).orElseThrow(() -> e);
+    }
+  }
+
+  /** Finds the job of an equal submission: while it runs, and for a form also unless it failed. */
+  private synchronized Optional<Started> earlier(Submission submission) {
+    Optional<Started> equal = Optional.ofNullable(started.getIfPresent(submission.fingerprint()));
+    return equal
+        .map(known -> jobs.get(known.id))
+        .map(Job::state)
+        .filter(state -> state == State.RUNNING || (submission.isOfForm() && state != State.FAILED))
+        .flatMap(state -> equal);
+  }
+
+  private synchronized Started launch(Submission submission, Action action) {
+    Optional<Started> earlier = earlier(submission);
+    if (earlier.isPresent()) {
+      return earlier.get();
+    }
+    Cluster cluster = submission.cluster();
+    Caller caller = submission.caller();
+    String name = submission.action();
     Job job =
         new Job(
             UUID.randomUUID().toString(),
@@ -85,18 +136,23 @@ public final class Jobs implements AutoCloseable {
             revision,
             AuditEntry.STARTED,
             job.title());
+    JobRunner runner =
+        new JobRunner(
+            submission.shownCluster(),
+            submission.consent(),
+            text -> update(job.with(State.RUNNING, text, Optional.empty(), List.of(), List.of())));
     admit(job, action);
-    CountDownLatch ended = new CountDownLatch(1);
+    Started launched = new Started(job.id(), new CountDownLatch(1));
+    started.put(submission.fingerprint(), launched);
     threads.execute(
         () -> {
-          update(run(job, action, entry));
-          ended.countDown();
+          update(run(job, action, runner, entry));
+          launched.ended.countDown();
           if (action.replacedRevision().isEmpty()) {
             cluster.refresh();
           }
         });
-    boolean unused = ended.await(wait.toMillis(), TimeUnit.MILLISECONDS);
-    return find(job.id());
+    return launched;
   }
 
   /**
@@ -130,22 +186,33 @@ public final class Jobs implements AutoCloseable {
     return one.equals(other) || PAUSE_A_MEMBER.containsAll(List.of(one, other));
   }
 
-  private Job run(Job job, Action action, AuditEntry entry) {
+  private Job run(Job job, Action action, JobRunner runner, AuditEntry entry) {
     try {
       audit.append(entry);
-      String result =
-          action.run(
-              progress ->
-                  update(job.with(State.RUNNING, progress, Optional.empty(), Remainder.NONE)));
-      Remainder left = action.remainder();
-      String missing = left.missing().isEmpty() ? "" : " Not everything is back.";
-      record(entry.ended(clock.instant(), AuditEntry.DONE, result + missing));
-      return job.with(State.DONE, result, Optional.empty(), left);
+      String result = action.run(runner);
+      List<String> missing = visible(runner.missing(), action.remainder().missing());
+      boolean done = missing.isEmpty();
+      record(entry.ended(clock.instant(), done ? AuditEntry.DONE : AuditEntry.INCOMPLETE, result));
+      return job.with(
+          done ? State.DONE : State.INCOMPLETE,
+          result,
+          Optional.empty(),
+          missing,
+          visible(runner.next(), action.remainder().next()));
     } catch (IOException | InterruptedException | RuntimeException e) {
       Failure failure = Failure.of(e);
       record(entry.ended(clock.instant(), AuditEntry.FAILED, failure.message()));
-      return job.with(State.FAILED, "", Optional.of(failure), action.remainder());
+      return job.with(
+          State.FAILED,
+          "",
+          Optional.of(failure),
+          visible(runner.missing(), action.remainder().missing()),
+          visible(runner.next(), action.remainder().next()));
     }
+  }
+
+  private static List<String> visible(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).map(KeyText::visible).toList();
   }
 
   /** The action has ended as it has, even if the log cannot say so. */

@@ -7,6 +7,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.console.keys.KeyReader;
 import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.keys.ValueDiff;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Puts or deletes one key, if nobody has changed it since the user saw it. Immutable. */
@@ -95,7 +95,9 @@ public final class KeyWriteAction implements Action {
             seenRevision == 0
                 ? "The key does not exist"
                 : "The key has not changed since revision " + Formats.number(seenRevision),
-            "someone else has changed it; reload the key and try again");
+            seenRevision == 0
+                ? "a key with this name exists already; choose another name, or open that key to edit it"
+                : "someone else has changed it; reload the key and try again");
     return Stream.concat(
             Stream.of(unchanged), Condition.notOfKubernetes(KubernetesKeys.contains(cluster, key)))
         .toList();
@@ -122,7 +124,11 @@ public final class KeyWriteAction implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
+    return runner.runAtomic(cluster, this::write);
+  }
+
+  private String write(EtcdConnection connection) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     txn.addCompareBuilder()
         .setKey(key)
@@ -138,7 +144,7 @@ public final class KeyWriteAction implements Action {
     } else {
       txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(key);
     }
-    TxnResponse answer = cluster.connection().write(KVGrpc.getTxnMethod(), txn.build());
+    TxnResponse answer = connection.write(KVGrpc.getTxnMethod(), txn.build());
     if (!answer.getSucceeded()) {
       throw RequestException.conflict(
           "someone else has changed the key, so nothing was written",

@@ -1,5 +1,8 @@
 package io.lodestone.console.action;
 
+import io.lodestone.api.Operation;
+import io.lodestone.api.RedactedAddresses;
+import io.lodestone.api.Target;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
@@ -7,7 +10,6 @@ import io.lodestone.repository.Mark;
 import io.lodestone.repository.RestorePlan;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Keeps a revision of a backup whatever the retention says, or leaves it to retention again. */
 record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Action {
@@ -57,7 +59,15 @@ record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Acti
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
+    return runner.run(
+        Operation.atomic(
+            new Target.Backup(
+                RedactedAddresses.text(cluster.backupConfig().repository().address())),
+            this::write));
+  }
+
+  private String write() throws IOException {
     if (!keeps) {
       cluster.repository().unmark(moment.lineage(), moment.revision());
       return "The mark has been removed.";

@@ -11,8 +11,8 @@ import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
+import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Hands the leadership over to another member. */
 record MoveLeaderAction(Cluster cluster, MemberHealth member) implements Action {
@@ -52,7 +52,11 @@ record MoveLeaderAction(Cluster cluster, MemberHealth member) implements Action 
   }
 
   @Override
-  public String run(Consumer<String> progress) {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
+    return runner.runAtomic(cluster, this::moveLeader);
+  }
+
+  private String moveLeader(EtcdConnection connection) {
     MemberHealth leader =
         cluster
             .health()
@@ -62,7 +66,7 @@ record MoveLeaderAction(Cluster cluster, MemberHealth member) implements Action 
         MoveLeaderRequest.newBuilder().setTargetID(Long.parseUnsignedLong(member.id(), 16)).build();
     Endpoint endpoint = Endpoint.parse(leader.endpoint());
     try (EtcdConnection alone =
-        cluster.connection().pinned(endpoint, Long.parseUnsignedLong(leader.id(), 16))) {
+        connection.pinned(endpoint, Long.parseUnsignedLong(leader.id(), 16))) {
       MoveLeaderResponse unused =
           alone.ask(endpoint, MaintenanceGrpc.getMoveLeaderMethod(), request);
     }

@@ -72,6 +72,10 @@ final class ObjectOutcomes {
     return counts.isEmpty();
   }
 
+  long total() {
+    return counts.values().stream().mapToLong(Long::longValue).sum();
+  }
+
   List<Item> first() {
     return first;
   }

@@ -10,7 +10,6 @@ import io.lodestone.revisions.leases.HolderChanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Makes a running replica or standby a store, as {@code replica promote} does. */
@@ -61,7 +60,9 @@ record PromoteAction(ConfiguredReplica replica, boolean dropLeasedKeys) implemen
                 ? "All leases and their keys are deleted, so clients register and campaign again."
                 : "Leases restart with their full TTL." + holders(changes),
             "Afterwards, point your clients and a backup agent at it, and keep the old cluster stopped.")
-        .withItems(changes.orElse(HolderChanges.NONE).listed().stream().map(this::item).toList())
+        .withItems(
+            changes.orElse(HolderChanges.NONE).listed().stream().map(this::item).toList(),
+            changes.orElse(HolderChanges.NONE).count())
         .withCommand(dropLeasedKeys ? command.words("--drop-leased-keys") : command);
   }
 
@@ -110,7 +111,7 @@ record PromoteAction(ConfiguredReplica replica, boolean dropLeasedKeys) implemen
   }
 
   @Override
-  public String run(Consumer<String> progress) throws InterruptedException {
+  public String run(JobRunner runner) throws InterruptedException {
     QuorumProbe source = new QuorumProbe(replica.cluster().config().source());
     ReplicaControl.Promotion promotion =
         replica.call(

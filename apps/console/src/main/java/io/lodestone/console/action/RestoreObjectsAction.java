@@ -147,16 +147,16 @@ final class RestoreObjectsAction implements Action {
       ObjectOutcomes outcomes = restore(selected, DryRun.SERVER, text -> {});
       return ActionPlan.of("Result of a server-side dry run: " + outcomes.summary() + ".", how)
           .withNotes(notes)
-          .withItems(outcomes.first())
+          .withItems(outcomes.first(), outcomes.total())
           .withCommand(command.option("--kubeconfig", kubernetes.kubeconfig().get()));
     }
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException {
+  public String run(JobRunner runner) throws IOException {
     ObjectOutcomes outcomes;
     try (SelectedObjects selected = select(shownInPreview -> {})) {
-      outcomes = restore(selected, DryRun.NONE, progress);
+      outcomes = restore(selected, DryRun.NONE, runner::progress);
     }
     remainder = outcomes.remainder();
     if (!outcomes.firstFailure().isEmpty()) {

@@ -58,7 +58,7 @@ final class RestorePrefixAction implements Action {
   RestorePrefixAction(Cluster cluster, Parameters parameters, Path spoolDirectory)
       throws IOException {
     this.cluster = cluster;
-    this.singleKey = parameters.text("key").isPresent();
+    this.singleKey = !parameters.bytes("key").isEmpty();
     this.path = parameters.bytes(singleKey ? "key" : "prefix");
     this.selection =
         singleKey
@@ -161,7 +161,14 @@ final class RestorePrefixAction implements Action {
                 + " that had a lease.",
             "The keys are compared again when you confirm. A key that changes after that comparison is not overwritten.")
         .withNotes(point.notes(cluster, warnings))
-        .withItems(items)
+        .withItems(
+            items,
+            report.created()
+                + report.overwritten()
+                + report.deleted()
+                + report.kept()
+                + report.extra()
+                + report.leased())
         .withCommand(command());
   }
 
@@ -192,7 +199,7 @@ final class RestorePrefixAction implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     ListMultimap<KeyDifference.Kind, String> first = ArrayListMultimap.create();
     Consumer<KeyDifference> naming =
         difference -> {
@@ -200,7 +207,7 @@ final class RestorePrefixAction implements Action {
             first.put(difference.kind(), Formats.key(difference.key()));
           }
         };
-    KeyRestoreReport report = restore(naming, progress, shownInPreview -> {}).run().keys();
+    KeyRestoreReport report = restore(naming, runner::progress, shownInPreview -> {}).run().keys();
     remainder = remainderOf(report, first);
     return "From revision "
         + Formats.number(point.moment().revision())

@@ -10,7 +10,6 @@ import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Takes the cutover of the cluster's migration back, as {@code migrate rollback} does. */
 public record RollbackAction(Cluster cluster) implements Action {
@@ -60,7 +59,7 @@ public record RollbackAction(Cluster cluster) implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     Migration.builder(CutoverAction.migration(cluster).options()).build().rollback();
     return "This cluster is in use again.";
   }

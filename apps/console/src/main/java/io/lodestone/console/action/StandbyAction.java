@@ -9,7 +9,6 @@ import io.lodestone.console.text.ShellCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -80,7 +79,7 @@ record StandbyAction(
   }
 
   @Override
-  public String run(Consumer<String> progress) throws InterruptedException {
+  public String run(JobRunner runner) throws InterruptedException {
     ReplicaState state = standby.call(call);
     return state.paused()
         ? "The standby is paused at revision " + Formats.number(state.revision()) + "."

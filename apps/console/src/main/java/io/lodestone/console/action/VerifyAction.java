@@ -8,7 +8,6 @@ import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.VerifyReport;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Reads and checks every object of a backup. */
 record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
@@ -41,11 +40,11 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
   }
 
   @Override
-  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     VerifyReport report =
         cluster
             .repository()
-            .verify(lineage, (objects, bytes) -> progress.accept(read(objects, bytes) + " read"));
+            .verify(lineage, (objects, bytes) -> runner.progress(read(objects, bytes) + " read"));
     if (!report.isIntact()) {
       VerifyReport.Problem first = report.problems().get(0);
       throw new LodestoneException(

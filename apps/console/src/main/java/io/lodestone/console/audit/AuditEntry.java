@@ -9,7 +9,7 @@ import java.time.Instant;
  * @param subject the key, prefix, object or member that the action is about
  * @param revision the cluster's revision before the change; for one key, the revision of the
  *     version that is replaced
- * @param result {@code started}, then {@code done} or {@code failed}
+ * @param result {@code started}, then {@code done}, {@code incomplete} or {@code failed}
  */
 public record AuditEntry(
     Instant at,
@@ -23,6 +23,7 @@ public record AuditEntry(
     String detail) {
   public static final String STARTED = "started";
   public static final String DONE = "done";
+  public static final String INCOMPLETE = "incomplete";
   public static final String FAILED = "failed";
 
   /** The entry for the end of this action. */

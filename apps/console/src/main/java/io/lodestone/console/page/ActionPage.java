@@ -5,6 +5,7 @@ import io.lodestone.console.action.Action;
 import io.lodestone.console.action.ActionPlan;
 import io.lodestone.console.action.Condition;
 import io.lodestone.console.action.Job;
+import io.lodestone.console.action.Submission;
 import io.lodestone.console.keys.KeyReader;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.request.Parameters;
@@ -33,6 +34,10 @@ public record ActionPage(
       throws IOException, InterruptedException {
     request.requireOperator();
     Map<String, String> pinned = new LinkedHashMap<>(request.parameters().values());
+    Submission.requireSameCluster(request.cluster(), request.parameters());
+    pinned.put(
+        Submission.CLUSTER_ID, Submission.clusterId(request.cluster(), request.parameters()));
+    pinned.remove("accept"); // a link must not accept a harm for its reader
     if (name.equals(
         "restore-key")) { // the plan shows the present value, so that is the one the user has seen
       pinned.computeIfAbsent("revision", missing -> Long.toString(presentRevision(request)));
@@ -67,14 +72,14 @@ public record ActionPage(
 
   public static Job start(ConsoleRequest request, String name)
       throws IOException, InterruptedException {
+    request.requireOperator();
     return request
         .services()
         .jobs()
-        .start(name, action(request, name), request.cluster(), request.caller(), WAIT_FOR_END);
+        .start(request.submission(name), () -> action(request, name), WAIT_FOR_END);
   }
 
   private static Action action(ConsoleRequest request, String name) throws IOException {
-    request.requireOperator();
     if (choosesPoint(name) && request.parameters().text("deletion").isEmpty()) {
       String unused = request.parameters().required("at"); // only a preview may leave it open
     }

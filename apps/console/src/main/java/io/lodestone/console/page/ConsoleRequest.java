@@ -3,6 +3,7 @@ package io.lodestone.console.page;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.console.action.Jobs.Caller;
+import io.lodestone.console.action.Submission;
 import io.lodestone.console.audit.AuditEntry;
 import io.lodestone.console.auth.ConsoleUser;
 import io.lodestone.console.keys.Moment;
@@ -56,8 +57,8 @@ public final class ConsoleRequest {
     return parameters;
   }
 
-  Caller caller() {
-    return new Caller(user.name(), address);
+  Submission submission(String action) {
+    return new Submission(action, cluster(), parameters, new Caller(user.name(), address));
   }
 
   /** The parameter {@code prefix}; without it, all that the console shows of the cluster. */

@@ -3,7 +3,6 @@ package io.lodestone.console.page;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.console.action.Action;
 import io.lodestone.console.action.Job;
 import io.lodestone.console.action.KeyWriteAction;
 import io.lodestone.console.keys.KeyReader;
@@ -37,14 +36,11 @@ public record EditPage(
 
   public static EditPage load(ConsoleRequest request) {
     request.requireOperator();
-    Optional<KeyValue> row =
-        request
-            .parameters()
-            .text("key")
-            .flatMap(
-                named -> KeyReader.live(request.cluster(), request.parameters().key("key"), 0));
+    Optional<ByteString> named =
+        Optional.of(request.parameters().bytes("key")).filter(key -> !key.isEmpty());
+    Optional<KeyValue> row = named.flatMap(key -> KeyReader.live(request.cluster(), key, 0));
     if (row.isEmpty()) {
-      String key = request.parameters().text("key").orElse(KeyText.of(request.prefix()));
+      String key = KeyText.of(named.orElse(request.prefix()));
       return new EditPage(key, 0, ValueEncoding.TEXT, "", Optional.empty(), Optional.empty());
     }
     if (KubernetesKeys.contains(request.cluster(), row.get().getKey())) {
@@ -103,14 +99,15 @@ public record EditPage(
   /** Writes the value if the key is as the user saw it. Fails if nothing was written. */
   public static Job save(ConsoleRequest request) throws IOException, InterruptedException {
     request.requireOperator();
-    Action put =
-        KeyWriteAction.put(
-            request.cluster(), request.parameters(), typedValue(request.parameters()));
+    Parameters typed = request.parameters();
     Job job =
         request
             .services()
             .jobs()
-            .start("put-key", put, request.cluster(), request.caller(), LONGEST_WRITE);
+            .start(
+                request.submission("put-key"),
+                () -> KeyWriteAction.put(request.cluster(), typed, typedValue(typed)),
+                LONGEST_WRITE);
     if (job.failure().isPresent()) {
       Failure failure = job.failure().get();
       throw new RequestException(failure.status(), failure.message(), failure.hint());
@@ -120,14 +117,14 @@ public record EditPage(
 
   /**
    * The form again, with all that the user has typed. After a conflict it shows the other value,
-   * and saving again replaces that.
+   * and saving again replaces that. A new key never replaces one.
    */
   public static EditPage after(Failure failure, ConsoleRequest request) {
     request.requireOperator();
     Parameters typed = request.parameters();
     long revision = typed.requiredNumber("revision");
     Optional<ValueDiff> conflict = Optional.empty();
-    if (failure.status() == 409) {
+    if (failure.status() == 409 && revision > 0) {
       Optional<KeyValue> present = KeyReader.live(request.cluster(), typed.key("key"), 0);
       KeyValue mine =
           KeyValue.newBuilder().setKey(typed.key("key")).setValue(typedValue(typed)).build();

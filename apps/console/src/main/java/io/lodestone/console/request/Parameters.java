@@ -35,11 +35,16 @@ public record Parameters(Map<String, String> values) {
 
   /** A key or prefix as commands take it, with {@code \xHH} for a byte; empty if it is missing. */
   public ByteString bytes(String name) {
-    return value(name, KeyText::parse).orElse(ByteString.EMPTY);
+    return parsed(name, keyText(name), KeyText::parse).orElse(ByteString.EMPTY);
   }
 
   public ByteString key(String name) {
-    return value(name, KeyText::parse).orElseThrow(() -> missing(name));
+    return parsed(name, keyText(name), KeyText::parse).orElseThrow(() -> missing(name));
+  }
+
+  /** Nothing is stripped from a key, since that would name another. */
+  private Optional<String> keyText(String name) {
+    return Optional.of(raw(name)).filter(text -> !text.isEmpty());
   }
 
   /** A whole number that is not negative. */
@@ -68,8 +73,13 @@ public record Parameters(Map<String, String> values) {
   }
 
   public <T> Optional<T> value(String name, Function<String, T> parser) {
+    return parsed(name, text(name), parser);
+  }
+
+  private static <T> Optional<T> parsed(
+      String name, Optional<String> text, Function<String, T> parser) {
     try {
-      return text(name).map(parser);
+      return text.map(parser);
     } catch (LodestoneException e) {
       throw RequestException.invalid(name + ": " + e.getMessage(), e.hint());
     }

@@ -3,6 +3,7 @@ package io.lodestone.console.web;
 import com.google.protobuf.ByteString;
 import io.javalin.http.Context;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.console.action.Submission;
 import io.lodestone.console.auth.ConsoleUser;
 import io.lodestone.console.auth.LoginSessions;
 import io.lodestone.console.keys.KubernetesKeys;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,21 @@ public final class Frame {
 
   public String csrfToken() {
     return Exchanges.session(http).map(LoginSessions.Session::csrfToken).orElse("");
+  }
+
+  /**
+   * The hidden fields of a form that starts an action. They bind it to the cluster that is shown,
+   * and let the console recognize a form that is sent twice.
+   */
+  public Map<String, String> submissionFields() {
+    ConsoleRequest known = request.orElseThrow();
+    return Map.of(
+        Exchanges.CSRF_FIELD,
+        csrfToken(),
+        Submission.CLUSTER_ID,
+        Submission.clusterId(known.cluster(), known.parameters()),
+        "form",
+        UUID.randomUUID().toString());
   }
 
   public List<String> clusterNames() {
