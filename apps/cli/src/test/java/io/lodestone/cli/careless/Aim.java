@@ -1,0 +1,61 @@
+package io.lodestone.cli.careless;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * The repository and keyset that a command is given: mostly the saved ones, and sometimes those of
+ * the other cluster or of an earlier step.
+ */
+record Aim(Machine machine, Backup backup, Path savedKeyset, String options) {
+  static Aim draw(Site site) {
+    Machine machine = site.anyMachine();
+    Machine other = site.other(machine);
+    Backup any = site.anyOf(site.backups());
+    String saved = machine.saved();
+    return switch (site.random().nextInt(12)) {
+      case 0 ->
+          new Aim(machine, any, machine.savedKeyset(), saved + " --repository " + any.address());
+      case 1 ->
+          new Aim(
+              machine,
+              machine.backup(),
+              other.savedKeyset(),
+              saved + " --keyset " + other.keyset());
+      case 2 ->
+          new Aim(
+              machine,
+              other.backup(),
+              other.savedKeyset(),
+              saved + " --repository " + other.backup().address() + " --keyset " + other.keyset());
+      default -> new Aim(machine, machine.backup(), machine.savedKeyset(), saved);
+    };
+  }
+
+  /** Runs a command, and checks that a refusal has left the repository as it was. */
+  @CanIgnoreReturnValue
+  Result type(Site site, String command, String... more) throws Exception {
+    Map<Path, String> before = backup.files();
+    Result result = site.shell().type(machine, command + " " + options + " --output json", more);
+    boolean agentWrites =
+        site.agents().keySet().stream().anyMatch(at -> at.backup().equals(backup));
+    if (result.refused() && !agentWrites) {
+      assertThat(backup.files()).as("the repository after a refusal").isEqualTo(before);
+    }
+    return result;
+  }
+
+  /** A revision that was promised in this repository, or else the first. */
+  long anyRevision(Site site) {
+    return backup.promises().isEmpty() ? 1 : site.anyOf(backup.promises()).revision();
+  }
+
+  /** A lineage keeps the keyset with which it began, whichever one a later command was given. */
+  void promise(Site site, String lineage, long revision, boolean marked) {
+    Path keyset = backup.keysetOf(lineage).orElse(savedKeyset);
+    backup.promise(new Backup.Promise(site.ownerOf(lineage), lineage, revision, keyset, marked));
+  }
+}
