@@ -96,26 +96,27 @@ final class KeyHistory {
   private void visitIntact(Query query, VersionValueVisitor visitor) throws IOException {
     List<RevisionRecord> waiting = new ArrayList<>();
     try (SelectedRows rows = new SelectedRows(log, query)) {
+      rows.lookBackForAbsence();
       for (Optional<StreamItem> i = rows.next(); i.isPresent(); i = rows.next()) {
         if (i.get() instanceof RevisionRecord row) {
           boolean nextRevision = !waiting.isEmpty() && waiting.get(0).main() != row.main();
           if (nextRevision) {
-            show(waiting, Optional.empty(), visitor);
+            show(waiting, Optional.empty(), false, visitor);
           }
           waiting.add(row);
         } else if (i.get() instanceof Complete mark) {
-          show(waiting, Optional.of(mark.at()), visitor);
+          show(waiting, Optional.of(mark.at()), rows.isCapturedLate(), visitor);
         }
       }
     }
-    show(waiting, Optional.empty(), visitor);
+    show(waiting, Optional.empty(), false, visitor);
   }
 
   private static void show(
-      List<RevisionRecord> waiting, Optional<Instant> at, VersionValueVisitor visitor)
+      List<RevisionRecord> waiting, Optional<Instant> at, boolean late, VersionValueVisitor visitor)
       throws IOException {
     for (RevisionRecord row : waiting) {
-      visitor.version(KeyVersion.of(row, at), row.keyValue());
+      visitor.version(KeyVersion.of(row, at, late), row.keyValue());
     }
     waiting.clear();
   }

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param lease the id of the lease; 0 for none
  * @param at the time when the revision was complete, by the backup agent's clock; empty if only a
  *     base (a full snapshot) has this version
+ * @param capturedLate whether the agent had been away, so that it may be much older than {@code at}
  */
 public record KeyVersion(
     ByteString key,
@@ -26,9 +27,26 @@ public record KeyVersion(
     long version,
     long valueBytes,
     long lease,
-    Optional<Instant> at) {
+    Optional<Instant> at,
+    boolean capturedLate) {
+  /** A version that was captured in time. */
+  public KeyVersion(
+      ByteString key,
+      long revision,
+      boolean deleted,
+      long createRevision,
+      long version,
+      long valueBytes,
+      long lease,
+      Optional<Instant> at) {
+    this(key, revision, deleted, createRevision, version, valueBytes, lease, at, false);
+  }
 
   public static KeyVersion of(RevisionRecord row, Optional<Instant> at) {
+    return of(row, at, false);
+  }
+
+  static KeyVersion of(RevisionRecord row, Optional<Instant> at, boolean capturedLate) {
     KeyValue value = row.keyValue();
     return new KeyVersion(
         row.key(),
@@ -38,10 +56,12 @@ public record KeyVersion(
         value.getVersion(),
         value.getValue().size(),
         value.getLease(),
-        at);
+        at,
+        capturedLate);
   }
 
   public KeyVersion withKey(ByteString same) {
-    return new KeyVersion(same, revision, deleted, createRevision, version, valueBytes, lease, at);
+    return new KeyVersion(
+        same, revision, deleted, createRevision, version, valueBytes, lease, at, capturedLate);
   }
 }

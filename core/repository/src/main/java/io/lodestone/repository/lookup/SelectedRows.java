@@ -33,11 +33,14 @@ import java.util.Optional;
  * continues in the merged object. Holds one object in memory. Confined to one thread.
  */
 public final class SelectedRows implements AutoCloseable {
+  private static final int HEADERS_BACK = 4;
+
   private final EntryLog log;
   private final ReadAhead<OpenedObject<EntryHeader>> entries;
   private final Optional<KeyRange> keys;
   private final long toSeq;
   private final long lastRevision;
+  private final AgentAbsence absence = new AgentAbsence();
 
   /** The seq of the open entry, or of the next one if none is open. */
   private long seq;
@@ -92,12 +95,37 @@ public final class SelectedRows implements AutoCloseable {
           awaitsComplete = entry.orElseThrow().header().kind() == Kind.SEGMENT;
           return item;
         }
-      } else if (item.get() instanceof Complete && awaitsComplete) {
-        awaitsComplete = false;
-        return item;
+      } else if (item.get() instanceof Complete mark) {
+        absence.pass(mark.revision(), mark.at());
+        if (awaitsComplete) {
+          awaitsComplete = false;
+          return item;
+        }
       }
     }
     return Optional.empty();
+  }
+
+  /** Reads a few headers before the first entry, so that {@link #isCapturedLate} holds for it. */
+  public void lookBackForAbsence() throws IOException {
+    for (long earlier = Math.max(1, seq - HEADERS_BACK); earlier < seq; earlier++) {
+      Optional<EntryHeader> header = log.readableHeader(earlier);
+      header.ifPresent(this::passBeginning);
+      header.ifPresent(this::passEnd);
+    }
+  }
+
+  private void passBeginning(EntryHeader header) {
+    header.first().ifPresent(first -> absence.pass(first.revision(), first.at()));
+  }
+
+  private void passEnd(EntryHeader header) {
+    absence.pass(header.state().revision(), header.state().at());
+  }
+
+  /** Returns whether the last Complete has the time at which an absent agent caught up. */
+  public boolean isCapturedLate() {
+    return absence.isCatchingUp();
   }
 
   /** The next row, without other items in between; empty at the end. */
@@ -125,6 +153,7 @@ public final class SelectedRows implements AutoCloseable {
       } else {
         previous = Optional.of(ChainLink.of(entry.get()));
         previousRevision = entry.get().header().state().revision();
+        passEnd(entry.get().header());
         seq = entry.get().header().seq() + 1;
         entry = Optional.empty();
       }
@@ -147,6 +176,7 @@ public final class SelectedRows implements AutoCloseable {
       }
     }
     entry = Optional.of(opened);
+    passBeginning(opened.header());
     parts = opened.header().parts().iterator();
     inEntry = false;
   }
