@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
@@ -93,7 +94,13 @@ public final class ValueFormatter {
 
   /** A Secret inside another object has no fixed place, so that value is masked as a whole. */
   private static boolean canMaskFields(DecodedValue value) {
-    return !value.readable() || SecretMask.isSecret(value.object());
+    return !value.readable()
+        || (SecretMask.isSecret(value.object())
+            && !holdsSecret(SecretMask.apply(value.object()).path("metadata")));
+  }
+
+  private static boolean holdsSecret(JsonNode tree) {
+    return SecretManifests.areIn(ByteString.copyFromUtf8(tree.toString()));
   }
 
   /** The beginning of a value in one line. Empty for a Secret, and for an API server's objects. */
@@ -117,7 +124,10 @@ public final class ValueFormatter {
   private boolean isSecret(KeyValue row, Optional<DecodedValue> object) {
     return row.getKey().startsWith(kubernetes.layout().key("secrets/"))
         || object.filter(found -> SecretMask.isSecret(found.object())).isPresent()
-        || SecretManifests.areIn(row.getValue());
+        || object
+            .filter(DecodedValue::readable)
+            .map(found -> holdsSecret(found.object()))
+            .orElseGet(() -> SecretManifests.areIn(row.getValue()));
   }
 
   /** Other programs keep JSON below {@code /registry} too, but without an apiVersion and a kind. */

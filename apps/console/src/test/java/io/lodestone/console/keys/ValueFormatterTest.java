@@ -13,11 +13,13 @@ import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -141,6 +143,19 @@ final class ValueFormatterTest {
         "{'apiVersion':'v1','kind':'SecretList','items':[{'data':{'p':'c3dv'}}]}",
         "{'apiVersion':'a.b/v1','kind':'Wrapper','spec':[{'kind':'Secret','data':{'p':'c3dv'}}]}",
         "apiVersion: v1\r\ndata:\r\n  p: c3dv\r\nkind: Secret\r\n",
+        "kind: List\nitems:\n- data:\n    p: c3dv\n  kind: Secret\n",
+        "a: 1\n---\n{kind: Secret, stringData: {p: c3dv}}",
+        "'kind'  :\n  Secret\ndata: {p: c3dv}",
+        "kind: >-\n  Secret\ndata: {p: c3dv}",
+        "{'k\\\\u0069nd':'\\\\u0053ecret','data':{'p':'c3dv'}}",
+        "name: &k Secret\nobject: {kind: *k, data: {p: c3dv}}",
+        "base: &b {kind: Secret}\nobject: {<<: [*b], data: {p: c3dv}}",
+        "file: |\n  kind: Secret\n  data: {p: c3dv}\n",
+        "{'file':'kind: Secret\\\\ndata: {p: c3dv}'}",
+        "'kind: Secret\\\\ndata: {p: c3dv}'",
+        "a: 1\n# kind: Secret\n# data: {p: c3dv}",
+        "{{- if .Values.db }}\n  kind: Secret\n  data:\n    p: c3dv\n{{- end }}",
+        "applied {'kind':'Secret','data':{'p':'c3dv'}}",
         "\\xd9\\xd9\\xf7\\xa2Ddata\\xa1ApDc3dvDkindFSecret"
       })
   void aSecretThatIsNoProtobufIsMaskedBelowAnyKey(String manifest) {
@@ -159,7 +174,60 @@ final class ValueFormatterTest {
   }
 
   @Test
+  void masksSecretInsideAnyEncodings() throws IOException {
+    ObjectNode object = JsonTrees.object().put("apiVersion", "v1").put("kind", "Secret");
+    object.putObject("data").put("password", "c3dvcmRmaXNo");
+    ByteString yaml = ByteString.copyFromUtf8("kind: Secret\ndata:\n  password: c3dvcmRmaXNo\n");
+    ByteString harmless = ByteString.copyFromUtf8("kind: ConfigMap\ndata:\n  name: Secret\n");
+    for (long seed = 0; seed < 200; seed++) {
+      for (ByteString inner : List.of(yaml, codec.encode(object), harmless)) {
+        Random random = new Random(seed);
+        ByteString value = inner;
+        for (int layers = 1 + random.nextInt(4); layers > 0; layers--) {
+          value = wrapped(value, random.nextInt(5));
+        }
+        assertThat(formatter.isSecret(row("any", value)))
+            .as("seed %d: %s", seed, KeyText.ofValue(value))
+            .isEqualTo(!inner.equals(harmless));
+      }
+    }
+  }
+
+  private ByteString wrapped(ByteString value, int way) throws IOException {
+    String base64 = Base64.getMimeEncoder().encodeToString(value.toByteArray());
+    boolean isText = value.isValidUtf8() && value.toStringUtf8().indexOf(0) < 0;
+    String text = isText ? value.toStringUtf8() : base64;
+    ObjectNode map = JsonTrees.object().put("apiVersion", "v1").put("kind", "ConfigMap");
+    map.putObject("data").put("file", text);
+    ByteString.Output packed = ByteString.newOutput();
+    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+      value.writeTo(out);
+    }
+    return switch (way) {
+      case 0 -> ByteString.copyFromUtf8(base64);
+      case 1 -> packed.toByteString();
+      case 2 -> ByteString.copyFromUtf8(map.toString());
+      case 3 -> ByteString.copyFromUtf8("files:\n- |\n" + text.indent(2));
+      default -> codec.encode(map);
+    };
+  }
+
+  @Test
+  void masksCopyOfSecretInUnknownAnnotation() throws IOException {
+    ObjectNode secret = JsonTrees.object().put("apiVersion", "v1").put("kind", "Secret");
+    secret.putObject("data").put("password", "c3dvcmRmaXNo");
+    String copy = secret.toString();
+    secret.putObject("metadata").putObject("annotations").put("example.com/previous", copy);
+
+    FormattedValue shown =
+        formatter.format(row("/registry/secrets/shop/db", codec.encode(secret)), Optional.empty());
+
+    assertThat(shown.toString()).doesNotContain("c3dv");
+  }
+
+  @Test
   void aReferenceToASecretIsShown() {
+    assertThat(best("route", "data: 1\nrefs:\n- kind: Secret\n- data: 2\n").masked()).isFalse();
     String value = "{\"data\":1,\"certificateRefs\":[{\"kind\":\"Secret\",\"name\":\"db\"}]}";
 
     assertThat(best("gateway", value).masked()).isFalse();
