@@ -52,7 +52,11 @@
             </tr>
           @endfor
         </tbody>
-      </table></div>
+      </table>
+      @if(page.isFull())
+        <p class="foot muted">Showing only the newest entries. Use the filter, or read the audit log's file.</p>
+      @endif
+      </div>
     @endif
   </div>
 `)

@@ -63,7 +63,7 @@
             !{var write = group.write();}
             !{boolean kubernetes = page.ofKubernetes().test(group.path());}
             <li>
-              <span class="stamp">@if(write.isPresent())${write.get().at().map(at -> Formats.shortTime(at, frame.now())).orElse("")} <span class="muted">revision ${Formats.number(write.get().revision())}</span>@else<span class="muted">time not recorded</span>@endif</span>
+              <span class="stamp">@if(write.isPresent())${write.get().at().map(at -> Formats.shortTime(at, frame.now())).orElse("")}${write.get().capturedLate() ? " or earlier" : ""} <span class="muted">revision ${Formats.number(write.get().revision())}</span>@else<span class="muted">time not recorded</span>@endif</span>
               <div class="keys">
                 @for(var change : group.changes().subList(0, group.shown()))
                   <a href="${frame.to("compare").with("key", change.key()).with("from", page.from().get()).with("to", page.to().get()).href()}"><span class="badge ${Formats.token(change.kind())}">${Formats.words(change.kind())}</span> <bdi class="data">${Formats.key(change.key())}</bdi></a>

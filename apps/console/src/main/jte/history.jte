@@ -36,7 +36,7 @@
                 <th scope="row" class="whole-word"><a href="${frame.to("key").with("key", page.key()).with("version", version.revision()).href()}">${Formats.number(version.revision())}</a></th>
                 <td><span class="badge ${version.deleted() ? "deleted" : version.version() == 1 ? "created" : ""}">${version.deleted() ? "deleted" : version.version() == 1 ? "created" : "version " + Formats.number(version.version())}</span></td>
                 <td class="number optional">${version.deleted() ? "" : Formats.bytes((double) version.sizeBytes())}</td>
-                <td class="muted prose">${version.at().map(Formats::time).orElse("not recorded")}</td>
+                <td class="muted prose">${version.at().map(Formats::time).orElse("not recorded")}${version.capturedLate() ? " or earlier" : ""}</td>
               </tr>
             @endfor
           </tbody>

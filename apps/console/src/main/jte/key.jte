@@ -37,7 +37,7 @@
       @if(value.object().isPresent())
         <div class="double"><dt>Object</dt><dd class="data"><bdi>${Formats.shortened(value.object().get(), 160)}</bdi></dd></div>
       @endif
-      <div class="double"><dt>Last modified</dt><dd>revision ${Formats.number(stored.modRevision())} <span id="changed-at" class="muted" data-details="${frame.hasRepository() && frame.parameter("details").isEmpty() ? frame.here().without("reveal").with("details", "true").href() : null}">${stored.changedAt().map(at -> "at " + Formats.shortTime(at, frame.now())).orElse("")}</span></dd></div>
+      <div class="double"><dt>Last modified</dt><dd>revision ${Formats.number(stored.modRevision())} <span id="changed-at" class="muted" data-details="${frame.hasRepository() && frame.parameter("details").isEmpty() ? frame.here().without("reveal").with("details", "true").href() : null}">${stored.changedAt().map(at -> "at " + Formats.shortTime(at, frame.now())).orElse("")}${stored.capturedLate() ? " or earlier" : ""}</span></dd></div>
       <div><dt>Created</dt><dd>revision ${Formats.number(stored.createRevision())}</dd></div>
       <div><dt>Version</dt><dd>${Formats.number(stored.version())}</dd></div>
       <div><dt>Size</dt><dd>${Formats.bytes((double) stored.sizeBytes())}</dd></div>

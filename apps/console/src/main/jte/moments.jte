@@ -29,10 +29,13 @@
         <ul class="deletions">
           @for(var deletion : page.massDeletions())
             <li>
-              <p><b><bdi>${KeyText.visible(deletion.text())}</bdi></b>, <span class="muted">@template.part.time(frame = frame, at = deletion.at())</span></p>
+              <p><b><bdi>${KeyText.visible(deletion.text())}</bdi></b>, <span class="muted">@template.part.time(frame = frame, at = deletion.at())${deletion.capturedLate() ? " or earlier" : ""}</span></p>
               <a href="${frame.to("restore").with("at", deletion.revision()).with("target", frame.parameter("target").isEmpty() ? "etcd" : frame.parameter("target")).href()}">Use revision ${Formats.number(deletion.revision())}</a>
             </li>
           @endfor
+          @if(page.moreMassDeletions())
+            <li class="muted">Only the last ${page.massDeletions().size()} are listed.</li>
+          @endif
         </ul>
       </section>
     @endif

@@ -41,7 +41,7 @@
         <form id="command-form" class="stack" action="${frame.to("restore").path()}">
           @template.part.hidden(values = frame.to("restore").with("at", page.revision()).with("target", Formats.token(page.target())).parameters())
           @if(page.target() == Target.ETCD)
-            <label class="field">Members and their peer URLs <input class="data" name="initialCluster" value="${page.initialCluster()}" required spellcheck="false"></label>
+            <label class="field">Members and their peer URLs <input class="data" name="initialCluster" placeholder="NAME=PEER_URL, …" value="${page.initialCluster()}" required spellcheck="false"></label>
           @endif
           <label class="field">${page.target() == Target.SNAPSHOT ? "File" : "Empty directory"} <input class="data" name="path" value="${page.path()}" required spellcheck="false"></label>
           <p class="row"><label><input type="checkbox" name="bumpRevision" value="true" checked="${page.bumpRevision()}"> Bump the revision (needed if clients keep running)</label> <button data-without-script>Update the command</button></p>

@@ -9,7 +9,7 @@
 @template.part.layout(frame = frame, title = "Save the key", section = "keys", content = @`
   <div class="narrow">
     <h1>Save the key</h1>
-    <p class="lead data muted"><bdi>${Formats.shortened(KeyText.visible(form.key()), 160)}</bdi></p>
+    <p class="lead data muted"><bdi>${Formats.key(KeyText.parse(form.key()))}</bdi></p>
     @if(page.brokenJson().isPresent())
       <p class="notice warning" role="alert"><b>The current value is valid JSON, but the new one is not.</b> <span>The error is near ${page.brokenJson().get()}.</span></p>
     @endif

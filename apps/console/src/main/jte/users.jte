@@ -11,6 +11,9 @@
       @template.part.command(text = "etcdctl user add root\netcdctl user grant-role root root\netcdctl auth enable")
     </div>
   @else
+    @if(!page.authentication())
+      <p class="notice problem" role="alert"><b>Authentication is off.</b> <span>These permissions have no effect: anyone who can connect can read and write every key. To turn it on, add the user root and run <code>etcdctl auth enable</code>.</span></p>
+    @endif
     @if(page.truncated())
       <p class="notice warning">This list is truncated. Use etcdctl to see all users and roles.</p>
     @endif

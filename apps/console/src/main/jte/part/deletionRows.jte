@@ -15,6 +15,17 @@
     @endif
   </li>
 @endfor
+@if(list.truncated())
+  !{String cluster = list.items().get(0).cluster();}
+  <li>
+    <p class="muted">Showing only ${list.items().size()} of the deletions${withCluster ? " in " + cluster : ""}.</p>
+    @if(frame.parameter("all").isEmpty())
+      <a href="${Link.to("/clusters/" + cluster + "/moments").with("lineage", frame.parameter("lineage")).with("all", "true").href()}">Show more</a>
+    @else
+      <a href="${frame.to("changes").href()}">Find others under Changes</a>
+    @endif
+  </li>
+@endif
 @if(list.failure().isPresent())
   <li class="muted">The search for deletions has failed. ${Formats.sentence(list.failure().get().message())} ${Formats.sentence(list.failure().get().hint())}</li>
 @endif

@@ -54,6 +54,9 @@
 @endif
 <main id="main" tabindex="-1">
   <p id="offline" class="notice problem" role="alert" hidden>The console is not responding. This page may be out of date.</p>
+  @if(cluster.isPresent() && List.of("keys", "changes", "usage", "leases", "users").contains(section) && frame.switchedTo().isPresent())
+    <p class="notice warning"><b>This is the old cluster, so what you see may be out of date.</b> <span>A <a href="${frame.to("migration").href()}">migration</a> has switched its clients to <bdi class="data">${frame.switchedTo().get()}</bdi>.</span></p>
+  @endif
   ${content}
 </main>
 </div>

@@ -99,6 +99,11 @@ final class ApiTest {
 
   @Test
   void theRoutesHaveTheFieldsThatAreDocumented() throws Exception {
+    etcd.fill("/documented/", 200);
+    stage.awaitBackup("backups", etcd.deletePrefix("/documented/"));
+    await()
+        .atMost(Stage.PATIENCE)
+        .until(() -> !api.json(PROD + "/moments").path("massDeletions").isEmpty());
     Map<String, JsonNode> answers = new LinkedHashMap<>();
     answers.put("/jobs/ID", run("inspect", Map.of()));
     assertThat(run("drill", Map.of()).path("state").asText()).isEqualTo("done");

@@ -17,7 +17,9 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import java.io.Closeable;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reads and writes a cluster past the console. Keys are written as commands print them. */
@@ -79,6 +81,18 @@ record Client(EtcdConnection connection) implements Closeable {
         .getKvsList()
         .stream()
         .findFirst();
+  }
+
+  /** Returns all keys with their values. */
+  Map<ByteString, String> everything() {
+    KeyRange all = KeyRange.all();
+    return connection
+        .read(
+            KVGrpc.getRangeMethod(),
+            RangeRequest.newBuilder().setKey(all.start()).setRangeEnd(all.end()).build())
+        .getKvsList()
+        .stream()
+        .collect(Collectors.toMap(KeyValue::getKey, row -> row.getValue().toStringUtf8()));
   }
 
   Optional<String> get(String key) {

@@ -419,6 +419,11 @@ final class ClustersInBrowserTest {
             .confirm("Cut over");
         visitor.follow("Continue").sees("HashKV matches", "passed in", "The cutover is done");
         visitor.picture("migration-done");
+        visitor
+            .follow("Keys")
+            .sees("This is the old cluster")
+            .picture("keys-old")
+            .follow("Migration");
         assertThatThrownBy(() -> source.put("moved", "too late"))
             .isInstanceOf(StoreException.class);
 
@@ -433,6 +438,7 @@ final class ClustersInBrowserTest {
 
         stage.client(to).put("moved", "after");
         visitor.follow("Roll back…").confirm("Roll back").follow("Continue").sees("rolled back");
+        visitor.follow("Keys").seesNo("This is the old cluster").follow("Migration");
         assertThat(source.get("moved")).contains("after");
         // The run ends by itself once the clients have had their time to return.
         assertThat(running).succeedsWithin(Stage.PATIENCE);

@@ -232,6 +232,23 @@ final class KeysInBrowserTest {
   }
 
   @Test
+  void keepsAConcurrentChangeWhenTheEditorIsReachedByBack() throws Exception {
+    etcd.put("/back", "before");
+    try (Visitor visitor = visit("/edit?key=/back")) {
+      visitor.type("Value", "mine").press("Save…");
+      etcd.put("/back", "theirs");
+      visitor.page().goBack();
+
+      // A cached page has the old revision, and is refused. A reloaded one has the new value.
+      visitor.press("Save…");
+      if (visitor.button("Save").count() > 0) {
+        visitor.press("Save").sees("Download");
+      }
+    }
+    assertThat(etcd.get("/back")).contains("theirs");
+  }
+
+  @Test
   void theHistoryReachesBeyondACompactionAndAnyVersionComesBack() throws Exception {
     long first = etcd.put("/history", "colour: red\nsize: 1");
     etcd.put("/history", "colour: blue\nsize: 1");

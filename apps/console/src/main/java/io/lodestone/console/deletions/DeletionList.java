@@ -6,11 +6,13 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The recent deletions of one backup that were not undone, the newest first. Immutable.
  *
+ * @param truncated whether the backup has further ones
  * @param complete false while a search runs, which may find more
  * @param lag how far the backup reaches, if it is behind its cluster
  * @param failure why the last search has failed
@@ -18,12 +20,13 @@ import java.util.stream.Stream;
  */
 public record DeletionList(
     List<RecentDeletion> items,
+    boolean truncated,
     boolean complete,
     Optional<String> lag,
     Optional<Failure> failure,
     @JsonIgnore boolean hasKubeconfig) {
   public static final DeletionList NONE =
-      new DeletionList(List.of(), true, Optional.empty(), Optional.empty(), false);
+      new DeletionList(List.of(), false, true, Optional.empty(), Optional.empty(), false);
 
   private static final Comparator<RecentDeletion> NEWEST_FIRST =
       Comparator.comparingLong(RecentDeletion::revision).reversed();
@@ -40,14 +43,16 @@ public record DeletionList(
         Stream.concat(items.stream().limit((most + 1) / 2), largest)
             .distinct()
             .limit(most)
-            .sorted(NEWEST_FIRST));
+            .sorted(NEWEST_FIRST),
+        truncated || items.size() > most);
   }
 
   DeletionList since(Instant time) {
-    return with(items.stream().filter(deletion -> deletion.at().isAfter(time)));
+    Predicate<RecentDeletion> isRecent = deletion -> deletion.at().isAfter(time);
+    return with(items.stream().filter(isRecent), truncated && items.stream().allMatch(isRecent));
   }
 
-  private DeletionList with(Stream<RecentDeletion> kept) {
-    return new DeletionList(kept.toList(), complete, lag, failure, hasKubeconfig);
+  private DeletionList with(Stream<RecentDeletion> kept, boolean cut) {
+    return new DeletionList(kept.toList(), cut, complete, lag, failure, hasKubeconfig);
   }
 }

@@ -23,13 +23,15 @@ import java.util.Optional;
 
 /** Asks a backup for its recent deletions, and chooses the action that undoes each. Immutable. */
 record RecentDeletionSearcher(Path spool) implements BackgroundSearch.Searcher<RecentDeletion> {
-  private static final int MOST = 50;
+  /** One more is searched for, which shows that the list is cut. */
+  static final int MOST = 50;
+
   private static final int LONGEST_TEXT = 160;
 
   @Override
   public List<RecentDeletion> search(Cluster cluster, Lineage lineage, long newest)
       throws IOException, InterruptedException {
-    return recent(cluster, lineage, RecentDeletions.MOST_REVISIONS, MOST).stream()
+    return recent(cluster, lineage, RecentDeletions.MOST_REVISIONS, MOST + 1).stream()
         .map(deletion -> describe(cluster, deletion))
         .toList();
   }

@@ -62,8 +62,10 @@ public final class RecentDeletions implements AutoCloseable {
     boolean writable = cluster.health().hasLeader();
     return new DeletionList(
         answer.found().stream()
+            .limit(RecentDeletionSearcher.MOST)
             .map(deletion -> deletion.withUndo(deletion.undo().filter(any -> writable)))
             .toList(),
+        answer.found().size() > RecentDeletionSearcher.MOST,
         answer.complete(),
         tail.describeLag(cluster.clock().instant()),
         answer.failure(),

@@ -18,6 +18,8 @@ public record EntryDetails(
     EXACT,
     /** The count is exact, and the size is extrapolated from the first keys. */
     ESTIMATED,
+    /** The count is exact, and the size is that of the first keys only. */
+    PARTIAL,
     /** Both numbers cover the first keys only. */
     AT_LEAST
   }
@@ -33,7 +35,7 @@ public record EntryDetails(
     return switch (precision) {
       case EXACT -> size;
       case ESTIMATED -> "about " + size;
-      case AT_LEAST -> "over " + size;
+      case PARTIAL, AT_LEAST -> "over " + size;
     };
   }
 }

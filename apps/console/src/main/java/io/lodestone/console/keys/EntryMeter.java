@@ -3,6 +3,7 @@ package io.lodestone.console.keys;
 import com.google.common.base.Stopwatch;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.math.Quantiles;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.tree.TreeEntry;
@@ -25,7 +26,7 @@ final class EntryMeter {
   /** Of a folder that the source has counted, no more than about this is read. */
   private static final int SAMPLE_KEYS = 2000;
 
-  private static final int SAMPLE_BYTES = 1 << 20;
+  private static final int SAMPLE_BYTES = 4 << 20;
 
   /** A folder that has to be counted key by key is counted this far. */
   private static final int MOST_COUNTED = 100_000;
@@ -88,12 +89,16 @@ final class EntryMeter {
     long total = 0;
     long keys = 0;
     long bytes = 0;
+    List<Long> sample = new ArrayList<>();
     boolean enough = false;
     while (pages.hasNext() && !enough) {
       KeySource.Page page = pages.next();
       total = page.total().orElse(total);
       keys += page.rows().size();
       bytes += page.rows().stream().mapToLong(KeySource.Row::valueBytes).sum();
+      if (total > 0) {
+        page.rows().forEach(row -> sample.add(row.valueBytes()));
+      }
       enough =
           !hasTime.getAsBoolean()
               || (total > 0 ? keys >= SAMPLE_KEYS || bytes >= SAMPLE_BYTES : keys >= MOST_COUNTED);
@@ -101,13 +106,14 @@ final class EntryMeter {
     if (!pages.hasNext() || (total > 0 && keys >= total)) {
       return new EntryDetails(path, keys, bytes, Precision.EXACT, "");
     }
-    return total > 0
-        ? new EntryDetails(
-            path,
-            total,
-            Math.round((double) bytes / Math.max(1, keys) * total),
-            Precision.ESTIMATED,
-            "")
-        : new EntryDetails(path, keys, bytes, Precision.AT_LEAST, "");
+    if (total == 0) {
+      return new EntryDetails(path, keys, bytes, Precision.AT_LEAST, "");
+    }
+    if (keys < SAMPLE_KEYS) {
+      return new EntryDetails(path, total, bytes, Precision.PARTIAL, "");
+    }
+    // A few large values say nothing about the keys that were not read, so the median counts.
+    long rest = Math.round(Quantiles.median().compute(sample) * (total - keys));
+    return new EntryDetails(path, total, bytes + rest, Precision.ESTIMATED, "");
   }
 }

@@ -22,7 +22,6 @@ import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +40,8 @@ public final class KeyReader implements AutoCloseable {
   private final LiveTrees liveTrees = new LiveTrees(PAGE);
   private final BackupTrees backupTrees;
   private final EntryMeter meter = new EntryMeter();
-  private final Cache<Change, Instant> times = CacheBuilder.newBuilder().maximumSize(1000).build();
+  private final Cache<Change, CaptureTime> times =
+      CacheBuilder.newBuilder().maximumSize(1000).build();
 
   private record Change(Backup backup, KeyRange keys, long revision) {}
 
@@ -113,8 +113,8 @@ public final class KeyReader implements AutoCloseable {
   }
 
   /** When the backup agent saw a revision that changed one of these keys; empty if none did. */
-  public Optional<Instant> timeOf(Cluster cluster, Lineage lineage, KeyRange keys, long revision)
-      throws IOException {
+  public Optional<CaptureTime> timeOf(
+      Cluster cluster, Lineage lineage, KeyRange keys, long revision) throws IOException {
     Change wanted = new Change(new Backup(cluster.name(), lineage), keys, revision);
     if (times.getIfPresent(wanted) == null) {
       contents(cluster, lineage)
@@ -122,7 +122,11 @@ public final class KeyReader implements AutoCloseable {
               keys,
               revision - 1,
               revision,
-              change -> change.at().ifPresent(at -> times.put(wanted, at)));
+              change ->
+                  change
+                      .at()
+                      .ifPresent(
+                          at -> times.put(wanted, new CaptureTime(at, change.capturedLate()))));
     }
     return Optional.ofNullable(times.getIfPresent(wanted));
   }

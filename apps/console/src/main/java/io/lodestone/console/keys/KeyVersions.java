@@ -32,9 +32,15 @@ public record KeyVersions(
    * One change of the key.
    *
    * @param at when an agent saw it; empty if only the cluster or a base has it
+   * @param capturedLate whether it may be much older than that
    */
   public record Version(
-      long revision, boolean deleted, long version, long sizeBytes, Optional<Instant> at) {}
+      long revision,
+      boolean deleted,
+      long version,
+      long sizeBytes,
+      Optional<Instant> at,
+      boolean capturedLate) {}
 
   /** Reads the versions with revisions below {@code before}. */
   public static KeyVersions read(
@@ -79,7 +85,8 @@ public record KeyVersions(
                 false,
                 value.getVersion(),
                 value.getValue().size(),
-                Optional.empty()));
+                Optional.empty(),
+                false));
         row =
             value.getVersion() > 1
                 ? KeyReader.live(cluster, key, value.getModRevision() - 1)
@@ -107,7 +114,8 @@ public record KeyVersions(
                   change.deleted(),
                   change.version(),
                   change.valueBytes(),
-                  change.at()));
+                  change.at(),
+                  change.capturedLate()));
           if (found.size() > PAGE + 1) {
             found.pollFirstEntry();
           }

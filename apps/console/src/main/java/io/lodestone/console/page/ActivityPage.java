@@ -30,6 +30,11 @@ public record ActivityPage(
         filter);
   }
 
+  /** Returns whether the log may have older entries. */
+  public boolean isFull() {
+    return audit.size() == MOST_ENTRIES;
+  }
+
   private static boolean mentions(AuditEntry entry, String text) {
     return Stream.of(entry.user(), entry.cluster(), entry.action(), entry.subject())
         .anyMatch(field -> field.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT)));

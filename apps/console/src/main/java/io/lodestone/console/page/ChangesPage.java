@@ -71,9 +71,10 @@ public record ChangesPage(
    * A put or a deletion.
    *
    * @param at when the backup agent saw it
+   * @param capturedLate whether the agent had been away, so that it may be much older
    * @param created whether the key did not exist just before
    */
-  public record Write(long revision, Optional<Instant> at, boolean created) {}
+  public record Write(long revision, Optional<Instant> at, boolean capturedLate, boolean created) {}
 
   /**
    * Changes that follow each other, and were made by one revision.
@@ -209,7 +210,12 @@ public record ChangesPage(
             change.kind,
             change.key,
             change.revision,
-            Optional.of(new Write(version.revision(), version.at(), version.version() == 1)))
+            Optional.of(
+                new Write(
+                    version.revision(),
+                    version.at(),
+                    version.capturedLate(),
+                    version.version() == 1)))
         : change;
   }
 

@@ -3,6 +3,7 @@ package io.lodestone.console.page;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.console.keys.CaptureTime;
 import io.lodestone.console.keys.FormattedValue;
 import io.lodestone.console.keys.FormattedValue.Format;
 import io.lodestone.console.keys.KeyReader;
@@ -35,11 +36,13 @@ public record KeyPage(
    * @param lease its id in hex
    * @param changedAt when the backup agent saw this version, if the parameter {@code details} asks
    *     for it
+   * @param capturedLate whether it may be much older than that
    */
   public record Stored(
       long createRevision,
       long modRevision,
       Optional<Instant> changedAt,
+      boolean capturedLate,
       long version,
       Optional<String> lease,
       long sizeBytes,
@@ -63,7 +66,7 @@ public record KeyPage(
                   .map(KeyValue::getModRevision)
                   .orElse(0L));
     }
-    Optional<Instant> changedAt =
+    Optional<CaptureTime> changedAt =
         row.isPresent()
                 && request.parameters().flag("details")
                 && cluster.config().backup().isPresent()
@@ -107,13 +110,15 @@ public record KeyPage(
         : keys.get(request.cluster(), request.moment(), key);
   }
 
-  private static Stored stored(KeyValue row, Optional<Instant> changedAt, FormattedValue value) {
+  private static Stored stored(
+      KeyValue row, Optional<CaptureTime> changedAt, FormattedValue value) {
     Optional<String> lease =
         Optional.of(row.getLease()).filter(id -> id != 0).map(Long::toHexString);
     return new Stored(
         row.getCreateRevision(),
         row.getModRevision(),
-        changedAt,
+        changedAt.map(CaptureTime::at),
+        changedAt.filter(CaptureTime::late).isPresent(),
         row.getVersion(),
         lease,
         row.getValue().size(),

@@ -1,11 +1,14 @@
 package io.lodestone.console.page;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.console.deletions.DeletionList;
 import io.lodestone.console.deletions.RecentDeletion;
 import io.lodestone.console.deletions.RecentDeletions;
+import io.lodestone.console.keys.CaptureTime;
 import io.lodestone.console.keys.KeyReader;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
@@ -13,8 +16,10 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RepositoryDescription;
+import io.lodestone.repository.deletions.DeletionIncident;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,16 +32,26 @@ import java.util.Optional;
  * @param complete false if another request may find more deletions
  * @param massDeletions those that "the last mass deletion" of the whole cluster means, the newest
  *     first
- * @param deletions the newest and the largest of those among the moments
+ * @param moreMassDeletions whether older ones are left out
+ * @param deletions the newest and the largest of those among the moments; with the parameter {@code
+ *     all}, all of them
  */
 public record MomentsPage(
-    List<Notable> moments, boolean complete, List<Incident> massDeletions, DeletionList deletions) {
+    List<Notable> moments,
+    boolean complete,
+    List<Incident> massDeletions,
+    @JsonIgnore boolean moreMassDeletions,
+    DeletionList deletions) {
   private static final int MOST_MARKS = 20;
   private static final int MOST_MASS_DELETIONS = 5;
   private static final int MOST_DELETIONS = 10;
 
-  /** A mass deletion, with the last revision before it. */
-  public record Incident(long revision, Instant at, String text) {}
+  /**
+   * A mass deletion, with the last revision before it.
+   *
+   * @param capturedLate whether the agent was away, so that it may have begun before {@code at}
+   */
+  public record Incident(long revision, Instant at, boolean capturedLate, String text) {}
 
   /** Why a moment is offered. */
   public enum Kind {
@@ -62,7 +77,7 @@ public record MomentsPage(
     Optional<Timeline> timeline = Timeline.of(restorable);
     Optional<LogTail> tail = cluster.repository().tail(lineage);
     if (timeline.isEmpty() || tail.isEmpty()) {
-      return new MomentsPage(List.of(), true, List.of(), DeletionList.NONE);
+      return new MomentsPage(List.of(), true, List.of(), false, DeletionList.NONE);
     }
     RecentDeletions recent = request.services().deletions();
     DeletionList found = recent.of(cluster, lineage, tail.get());
@@ -78,20 +93,34 @@ public record MomentsPage(
           of(
               mark,
               keys.timeOf(cluster, lineage, all, mark.revision())
+                  .map(CaptureTime::at)
                   .orElse(timeline.get().timeOf(mark.revision()))));
     }
     moments.removeIf(moment -> !covers(restorable, moment.revision));
     moments.sort(Comparator.comparingLong(Notable::revision).reversed());
     RecentDeletions.MassDeletions mass = recent.massDeletions(cluster, lineage, tail.get());
+    List<DeletionIncident> offered =
+        Lists.reverse(mass.found()).stream()
+            .filter(one -> covers(restorable, one.revision()))
+            .toList();
+    List<Incident> incidents = new ArrayList<>();
+    for (DeletionIncident one : Iterables.limit(offered, MOST_MASS_DELETIONS)) {
+      // An earlier time comes from the cluster's own clock.
+      boolean late =
+          keys.timeOf(cluster, lineage, all, one.revision() + 1)
+              .filter(
+                  captured ->
+                      captured.late()
+                          && !one.at().isBefore(captured.at().truncatedTo(ChronoUnit.MILLIS)))
+              .isPresent();
+      incidents.add(new Incident(one.revision(), one.at(), late, one.description()));
+    }
     return new MomentsPage(
         moments,
         found.complete() && mass.complete(),
-        Lists.reverse(mass.found()).stream()
-            .filter(one -> covers(restorable, one.revision()))
-            .limit(MOST_MASS_DELETIONS)
-            .map(one -> new Incident(one.revision(), one.at(), one.description()))
-            .toList(),
-        found.notable(MOST_DELETIONS));
+        incidents,
+        offered.size() > incidents.size(),
+        request.parameters().flag("all") ? found : found.notable(MOST_DELETIONS));
   }
 
   private static boolean covers(List<RepositoryDescription.Range> ranges, long revision) {
@@ -107,9 +136,10 @@ public record MomentsPage(
         deletion.at(),
         deletion.keys(),
         deletion.path(),
-        deletion.objects() || deletion.keys() == 1
-            ? deletion.text() + " deleted"
-            : Formats.count(deletion.keys(), "key") + " deleted" + where);
+        (deletion.objects() || deletion.keys() == 1
+                ? deletion.text() + " deleted"
+                : Formats.count(deletion.keys(), "key") + " deleted" + where)
+            + (deletion.capturedLate() ? ", at this time or earlier" : ""));
   }
 
   private static Notable of(Mark mark, Instant at) {

@@ -13,10 +13,15 @@ import io.lodestone.console.text.ShellCommand;
 import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.restore.InitialCluster;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.RecoverySource;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -84,10 +89,8 @@ public record RestorePage(
         parameters
             .choice("target", Target.class)
             .orElse(cluster.health().isDown() ? Target.ETCD : Target.KEYS);
-    String members =
-        parameters
-            .text("initialCluster")
-            .orElse(cluster.initialCluster().orElse("m1=http://10.0.0.1:2380"));
+    Optional<String> known = parameters.text("initialCluster").or(cluster::initialCluster);
+    String members = known.isPresent() ? known.get() : recordedMembers(cluster, moment);
     String path = parameters.text("path").orElse(target.defaultPath);
     boolean bump = parameters.text("path").isEmpty() || parameters.flag("bumpRevision");
     Optional<ShellCommand> command =
@@ -97,7 +100,9 @@ public record RestorePage(
           case ETCD ->
               Optional.of(
                   restoreCommand(cluster, moment, bump)
-                      .option("--initial-cluster", KeyText.visible(members))
+                      .option(
+                          "--initial-cluster",
+                          members.isEmpty() ? "NAME=PEER_URL" : KeyText.visible(members))
                       .option(target.option, KeyText.visible(path)));
           case STORE, SNAPSHOT ->
               Optional.of(
@@ -127,6 +132,16 @@ public record RestorePage(
         moment.lag(cluster),
         KubernetesKeys.isKnownToOverlap(cluster, cluster.config().rootPrefix()),
         isRecoverable(cluster));
+  }
+
+  /** Returns the backup's voters as {@code --initial-cluster} takes them; empty unless certain. */
+  private static String recordedMembers(Cluster cluster, Moment moment)
+      throws IOException, InterruptedException {
+    RepositorySource source = cluster.repository().source(moment.lineage());
+    try (RevisionStream base = source.readingAhead(0).openAtBase(StreamItem.Reason.INITIAL)) {
+      RecordedMembers members = RecordedMembers.read(base, RecordedMembers.lastReported(source));
+      return members.reliable() ? InitialCluster.format(members.namedVoters()) : "";
+    }
   }
 
   private static boolean isRecoverable(Cluster cluster) {

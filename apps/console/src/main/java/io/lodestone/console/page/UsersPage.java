@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.AuthRoleListRequest;
 import io.lodestone.api.etcdserverpb.AuthUserGetRequest;
 import io.lodestone.api.etcdserverpb.AuthUserGetResponse;
 import io.lodestone.api.etcdserverpb.AuthUserListRequest;
+import io.lodestone.client.AuthProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.console.text.Formats;
 import java.util.List;
@@ -18,8 +19,10 @@ import java.util.List;
  * The users and roles of a cluster.
  *
  * @param truncated whether there are more than {@value #MOST} of either
+ * @param authentication whether it is on; if not, the permissions have no effect
  */
-public record UsersPage(List<User> users, List<RoleGrants> roles, boolean truncated) {
+public record UsersPage(
+    List<User> users, List<RoleGrants> roles, boolean truncated, boolean authentication) {
   /** Each costs etcd a request through Raft. */
   private static final int MOST = 200;
 
@@ -49,7 +52,11 @@ public record UsersPage(List<User> users, List<RoleGrants> roles, boolean trunca
     List<User> users = userNames.stream().limit(MOST).map(name -> user(cluster, name)).toList();
     List<RoleGrants> roles =
         roleNames.stream().limit(MOST).map(name -> role(cluster, name, users)).toList();
-    return new UsersPage(users, roles, userNames.size() > MOST || roleNames.size() > MOST);
+    return new UsersPage(
+        users,
+        roles,
+        userNames.size() > MOST || roleNames.size() > MOST,
+        new AuthProbe(cluster).read().state().enabled());
   }
 
   private static User user(EtcdConnection cluster, String name) {

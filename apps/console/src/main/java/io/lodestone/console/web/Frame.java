@@ -3,6 +3,7 @@ package io.lodestone.console.web;
 import com.google.protobuf.ByteString;
 import io.javalin.http.Context;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.Endpoint;
 import io.lodestone.console.action.Submission;
 import io.lodestone.console.auth.ConsoleUser;
 import io.lodestone.console.auth.LoginSessions;
@@ -12,14 +13,17 @@ import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterSummary;
 import io.lodestone.console.monitor.Fleet;
+import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.page.ChangesPage;
 import io.lodestone.console.page.ConsoleRequest;
 import io.lodestone.console.page.Timeline;
 import io.lodestone.console.text.Link;
+import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.repository.KeyChange;
 import io.lodestone.repository.Lineage;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +101,24 @@ public final class Frame {
   /** Empty if the page is not about one cluster. */
   public Optional<ClusterSummary> cluster() {
     return request.map(known -> known.cluster().summary());
+  }
+
+  /**
+   * The endpoints to which a migration has switched this cluster's clients; empty unless it has, or
+   * if the console reads from there.
+   */
+  public Optional<String> switchedTo() {
+    Cluster cluster = request.orElseThrow().cluster();
+    List<String> read =
+        cluster.config().source().endpoints().stream().map(Endpoint::toString).toList();
+    return cluster
+        .health()
+        .migration()
+        .filter(MigrationOverview::cutOver)
+        .filter(found -> found.outcome().orElse(MigrationOutcome.DONE) == MigrationOutcome.DONE)
+        .map(MigrationOverview::destination)
+        .filter(destination -> Collections.disjoint(destination, read))
+        .map(destination -> String.join(", ", destination));
   }
 
   public boolean hasRepository() {
