@@ -19,6 +19,7 @@ import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -92,7 +93,7 @@ public final class RepositoryQueryOptions {
 
   /** Answers from Kubernetes objects. */
   public interface ObjectsQuery {
-    Ending answer(SelectedObjects objects) throws IOException;
+    Ending answer(SelectedObjects objects) throws IOException, InterruptedException;
   }
 
   /** Answers from the objects to show. */
@@ -134,6 +135,9 @@ public final class RepositoryQueryOptions {
               nameOthers(resolver, objects.lineage());
             }
             return ending;
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted; run this again to resume");
           }
         });
   }

@@ -1,7 +1,8 @@
 package io.lodestone.cli.restore;
 
 import io.lodestone.api.KeyText;
-import io.lodestone.api.Quantities;
+import io.lodestone.api.Outcome;
+import io.lodestone.api.ShellWords;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.KubernetesStorageOptions;
 import io.lodestone.cli.option.ObjectQueryOptions;
@@ -11,12 +12,14 @@ import io.lodestone.cli.output.ObjectProblems;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
-import io.lodestone.kubernetes.apply.ApplyPlan;
+import io.lodestone.cli.run.Presenter;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.kubernetes.apply.DryRun;
 import io.lodestone.kubernetes.apply.ObjectOutcome;
 import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
 import io.lodestone.kubernetes.apply.ObjectRestore;
-import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.apply.ObjectRestorePlan;
+import io.lodestone.kubernetes.apply.ObjectRestoreResult;
 import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.client.Kubeconfig;
@@ -25,7 +28,6 @@ import io.lodestone.kubernetes.resource.ObjectRef;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -54,10 +56,7 @@ import picocli.CommandLine.Spec;
       "Creates missing objects in dependency order, and deletes nothing. It never"
           + " writes directly to etcd.",
       "One-off objects, such as an EtcdRestore or a finished Job, are restored only if you name them.",
-      "Lists what it does. If an object cannot be restored, it says why and exits with"
-          + " 1. If the command is interrupted, run it again; without a point, add "
-          + RestoreObjectsCommand.AT_DELETION
-          + "."
+      "Lists what it does. If an object is not back as it was, it says why and exits with 3."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -119,7 +118,7 @@ public final class RestoreObjectsCommand implements Callable<Ending> {
 
   private final List<String> next = new ArrayList<>();
   private final Report report = new Report();
-  private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
+  private boolean hasRows;
 
   @Override
   public Ending call() throws IOException {
@@ -132,58 +131,78 @@ public final class RestoreObjectsCommand implements Callable<Ending> {
         PointInTime.target(point), wanted, storage, selected -> restore(selected, kubeconfig));
   }
 
-  private Ending restore(SelectedObjects selected, Kubeconfig kubeconfig) throws IOException {
-    ClusterObjects cluster = selected.cluster();
-    ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
+  private Ending restore(SelectedObjects selected, Kubeconfig kubeconfig)
+      throws IOException, InterruptedException {
     ObjectRestore restore =
-        new ObjectRestore(ApiServerClient.connect(kubeconfig), dryRun, overwrite);
-    long revision = cluster.state().revision();
-    problems.note(
-        (dryRun == DryRun.NONE ? "restoring" : "dry run, which changes nothing:")
-            + " revision "
-            + revision
-            + " into "
-            + kubeconfig.server()
-            + ", context "
-            + kubeconfig.context());
-    report
-        .flag("dryRun", dryRun != DryRun.NONE)
-        .fact("revision", revision)
-        .fact("server", kubeconfig.server());
-    List<ObjectRef> missing = restore.run(new ApplyPlan(cluster, selected.selection()), this::add);
-    Stream.of(RestoreAction.values())
-        .forEach(action -> report.fact(name(action), counts.getOrDefault(action, 0L)));
-    if (output.isTable()) {
-      output.println("");
-    } else {
-      report.list("objects");
-    }
-    addNextSteps(selected);
-    if (!output.isTable()) {
-      report.list("next");
-      next.forEach(step -> report.row("next", "step", step));
-    }
-    output.print(report);
-    problems.checkFound(missing, counts.size(), cluster);
-    if (counts.containsKey(RestoreAction.FAILED)) {
-      problems.fail(
-          counts.get(RestoreAction.FAILED) + " of the objects cannot be restored",
-          "the list says why; fix the causes and run this again"
-              + (point.isEmpty() && !selected.deletions().isEmpty() ? " with " + AT_DELETION : ""));
-    }
-    if (output.isTable()) {
-      next.forEach(step -> output.println("next:  " + KeyText.visible(step)));
-    }
-    return problems.ending();
+        new ObjectRestore(selected, ApiServerClient.connect(kubeconfig), overwrite, this::add);
+    ResultPrinter printer = new ResultPrinter(restore);
+    Runner.of(command).dryRun(dryRun != DryRun.NONE).run(restore, printer);
+    return printer.ending;
   }
 
-  private void addNextSteps(SelectedObjects selected) {
+  /** A dry run ends as the restore would. */
+  private final class ResultPrinter implements Presenter<ObjectRestorePlan, ObjectRestoreResult> {
+    private final ObjectRestore restore;
+    private final ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
+    private Ending ending = Ending.FAILED;
+
+    ResultPrinter(ObjectRestore restore) {
+      this.restore = restore;
+    }
+
+    @Override
+    public void showPlan(ObjectRestorePlan plan) {
+      problems.note(
+          (dryRun == DryRun.NONE ? "restoring" : "dry run, which changes nothing:")
+              + " revision "
+              + plan.revision()
+              + " into "
+              + plan.server()
+              + ", context "
+              + plan.context());
+      report
+          .flag("dryRun", dryRun != DryRun.NONE)
+          .fact("revision", plan.revision())
+          .fact("server", plan.server());
+    }
+
+    @Override
+    public void printDryRun(ObjectRestorePlan plan) throws IOException {
+      printOutcome(plan, restore.preview(plan, dryRun));
+    }
+
+    @Override
+    public void printOutcome(ObjectRestorePlan plan, Outcome<ObjectRestoreResult> outcome)
+        throws IOException {
+      ObjectRestoreResult result = outcome.result();
+      Stream.of(RestoreAction.values())
+          .forEach(action -> report.fact(name(action), result.count(action)));
+      addNextSteps(restore.objects(), result);
+      if (output.isTable()) {
+        output.println("");
+        output.print(report);
+        next.forEach(step -> output.println("next:  " + KeyText.visible(step)));
+      } else {
+        next.forEach(step -> report.row("next", "step", step));
+        output.print(report.list("objects").list("next").shortfalls(outcome.shortfalls()));
+      }
+      if (result.counts().isEmpty()) {
+        problems.checkFound(result.notInBackup(), 0, restore.objects().cluster());
+      } else {
+        ending = Ending.with(outcome.shortfalls());
+      }
+    }
+  }
+
+  private void addNextSteps(SelectedObjects selected, ObjectRestoreResult result) {
     List<String> first = new ArrayList<>();
-    if (counts.containsKey(RestoreAction.KEPT)) {
+    for (ObjectRef owner : result.absentOwners()) {
       first.add(
-          "to change back the "
-              + Quantities.count(counts.get(RestoreAction.KEPT), "object")
-              + " that the cluster has in another version, add --overwrite");
+          "to undo the deletion of "
+              + owner
+              + " too, run this without --at and with the selection "
+              + ShellWords.quote(owner.typeAndName())
+              + " --all; then repeat this command");
     }
     for (ObjectRef owner : selected.ownersWithoutContents()) {
       first.add(
@@ -192,9 +211,7 @@ public final class RestoreObjectsCommand implements Callable<Ending> {
               + " itself; to restore its objects too, add --all"
               + (point.isEmpty() && !selected.deletions().isEmpty() ? " " + AT_DELETION : ""));
     }
-    if (point.isEmpty()
-        && selected.deletions().isEmpty()
-        && counts.containsKey(RestoreAction.SAME)) {
+    if (point.isEmpty() && selected.deletions().isEmpty() && result.count(RestoreAction.SAME) > 0) {
       first.add(
           "this was the backup's newest state; for objects that were deleted, add " + AT_DELETION);
     }
@@ -206,7 +223,7 @@ public final class RestoreObjectsCommand implements Callable<Ending> {
     ObjectRef ref = outcome.object();
     outcome.next().ifPresent(next::add);
     if (output.isTable()) {
-      if (counts.isEmpty()) {
+      if (!hasRows) {
         printRow(dryRun == DryRun.NONE ? "RESULT" : "WOULD BE", "NAMESPACE", "OBJECT");
       }
       printRow(
@@ -227,7 +244,7 @@ public final class RestoreObjectsCommand implements Callable<Ending> {
           "note",
           note(outcome));
     }
-    counts.merge(outcome.action(), 1L, Long::sum);
+    hasRows = true;
   }
 
   private void printRow(Object... cells) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.cli.Cli;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.sandbox.ProgramFolders;
 import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.testkit.Kubernetes;
@@ -156,9 +157,10 @@ final class DeletedObjectsTest {
     agent.catchUp();
 
     Cli.Outcome alone = restore("ns/shop --dry-run");
-    Cli.Outcome done = restore("ns/shop --all");
+    Cli.Outcome done = tryRestore("ns/shop --all");
 
     assertThat(snapshot()).isEqualTo(expected);
+    assertThat(done.exitCode()).isEqualTo(ExitCodes.DAMAGE);
     assertThat(alone.out()).contains("to restore its objects too, add --all");
     assertThat(done.err()).contains("before the deletion of namespace shop");
     assertThat(done.out().lines().toList())
@@ -216,9 +218,13 @@ final class DeletedObjectsTest {
   }
 
   private static Cli.Outcome restore(String line, String... more) {
+    return tryRestore(line, more).succeeded();
+  }
+
+  private static Cli.Outcome tryRestore(String line, String... more) {
     String options =
         " --kubeconfig=" + cluster.kubernetes.kubeconfig() + " " + BackedUpKubernetes.ENCRYPTION;
-    return cluster.run("restore objects " + line + options, more).succeeded();
+    return cluster.run("restore objects " + line + options, more);
   }
 
   private void install(String name) throws Exception {

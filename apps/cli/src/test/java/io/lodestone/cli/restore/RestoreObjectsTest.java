@@ -1,12 +1,30 @@
 package io.lodestone.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Outcome;
+import io.lodestone.api.Shortfall;
 import io.lodestone.cli.Cli;
 import io.lodestone.cli.RunningAgent;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.kubernetes.apply.ObjectOutcome;
+import io.lodestone.kubernetes.apply.ObjectRestore;
+import io.lodestone.kubernetes.apply.ObjectRestoreResult;
+import io.lodestone.kubernetes.backup.SelectedObjects;
+import io.lodestone.kubernetes.client.ApiServerClient;
+import io.lodestone.kubernetes.client.Kubeconfig;
+import io.lodestone.kubernetes.codec.EncryptionConfiguration;
+import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.kubernetes.resource.KeyLayout;
+import io.lodestone.kubernetes.resource.LabelSelector;
+import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.CertificateAuthority;
@@ -14,11 +32,14 @@ import io.lodestone.testkit.Kubernetes;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -120,8 +141,46 @@ final class RestoreObjectsTest {
 
     Cli.Outcome refused = restore("configmap/settings -n gone --at " + then);
 
-    assertThat(refused.exitCode()).isOne();
-    assertThat(refused.out()).contains("restore ns/gone too");
+    assertThat(shortfalls(refused)).anyMatch(text -> text.contains("need namespaces/gone"));
+    assertThat(refused.out()).contains("restore ns/gone too", "namespaces/gone --all");
+    assertThat(cluster.kubectl("get namespaces -o name")).doesNotContain("gone");
+  }
+
+  @Test
+  void reportsObjectThatIsDeletedAgainDuringTheRestore() throws Exception {
+    cluster.kubectl("create configmap pruned -n default");
+    now();
+    long then = cluster.revision();
+    cluster.kubectl("delete configmap pruned -n default");
+    ObjectQuery query =
+        new ObjectQuery(
+            List.of("cm/pruned"), Optional.empty(), false, false, LabelSelector.EVERYTHING);
+    Kubeconfig kubeconfig =
+        Kubeconfig.read(List.of(cluster.kubernetes.kubeconfig()), Optional.empty());
+    try (Repository repository = Repository.open(ObjectStores.open(cluster.repository));
+        SelectedObjects selected =
+            new SelectedObjects.Source(
+                    repository,
+                    repository.resolver(Clock.systemUTC()),
+                    KeyLayout.DEFAULT,
+                    new StorageCodec(EncryptionConfiguration.NONE),
+                    folder)
+                .toRestore(query, RecoveryTarget.of(then))) {
+      Consumer<ObjectOutcome> prune =
+          created ->
+              assertThatCode(() -> cluster.kubectl("delete configmap pruned -n default"))
+                  .doesNotThrowAnyException();
+
+      Outcome<ObjectRestoreResult> outcome =
+          new ObjectRestore(selected, ApiServerClient.connect(kubeconfig), false, prune)
+              .run(Consent.NONE);
+
+      assertThat(outcome.shortfalls())
+          .extracting(Shortfall::description)
+          .singleElement()
+          .asString()
+          .contains("not found afterwards", "configmaps/pruned");
+    }
   }
 
   @Test
@@ -212,7 +271,11 @@ final class RestoreObjectsTest {
             "etcdrestores.lodestone.io/undo in namespace once is skipped: it is a one-off object",
             "of-ticket in namespace once: it loses its owner Ticket first");
     for (String dryRun : List.of("--dry-run=server", "--dry-run=none")) {
-      assertThat(results(restore("ns/once --all " + dryRun + " --at " + then)))
+      Cli.Outcome incomplete = restore("ns/once --all " + dryRun + " --at " + then);
+      assertThat(shortfalls(incomplete))
+          .anyMatch(text -> text.contains("are skipped"))
+          .anyMatch(text -> text.contains("back, but not as before (configmaps/of-job"));
+      assertThat(results(incomplete))
           .contains(
               "skipped undo: it is a one-off object that could run again, so it is restored only if you name it",
               "skipped move: it is a one-off object that could run again, so it is restored only if you name it",
@@ -225,14 +288,14 @@ final class RestoreObjectsTest {
     assertThat(results(restore("etcdrestores -n once --at " + then)))
         .allMatch(result -> result.startsWith("skipped"));
     assertThat(cluster.kubectl("get lodestone,backups.velero.io,pvc -n once -o name")).isEmpty();
-    assertThat(results(restore("etcdrestore/undo -n once --at " + then)))
+    assertThat(results(restore("etcdrestore/undo -n once --at " + then).succeeded()))
         .containsExactly(
             "created undo: it is a one-off object, and will run again if it is created");
 
     String allocated = "get ticket/first -n once -o jsonpath={.status.allocated}";
     assertThat(cluster.kubectl(allocated)).isEqualTo("id-17");
     cluster.kubectl("patch ticket/first -n once --type=merge -p {\"status\":null}");
-    assertThat(results(restore("ticket/first -n once --overwrite --at " + then)))
+    assertThat(results(restore("ticket/first -n once --overwrite --at " + then).succeeded()))
         .containsExactly("overwritten first: status.allocated");
     assertThat(cluster.kubectl(allocated)).isEqualTo("id-17");
 
@@ -273,10 +336,15 @@ final class RestoreObjectsTest {
             rest));
   }
 
+  /** Checks that a restore has ended as incomplete, and returns what it lacks. */
+  private static List<String> shortfalls(Cli.Outcome outcome) throws Exception {
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCodes.DAMAGE);
+    return outcome.json().get("shortfalls").findValuesAsText("description");
+  }
+
   /** Such as {@code skipped web: it is managed by ...}, for each object. */
   private static List<String> results(Cli.Outcome outcome) throws Exception {
     return outcome
-        .succeeded()
         .json()
         .get("objects")
         .valueStream()
@@ -318,8 +386,10 @@ final class RestoreObjectsTest {
         .isBetween(Instant.parse(then), Instant.parse(between));
     assertThat(cluster.output("backup diff deploy edited --from " + then))
         .contains("image  by pipeline at ", "- \"web:1\"\n      + \"web:2\"");
-    assertThat(restore("deploy/edited --at " + then).succeeded().json().get("kept").asInt())
-        .isOne();
+    assertThat(shortfalls(restore("deploy/edited --at " + then)))
+        .singleElement()
+        .asString()
+        .startsWith("1 object is kept in another version (deployments.apps/edited");
     for (String dryRun : List.of("--dry-run", "--dry-run=server", "--dry-run client")) {
       assertThat(
               restore(dryRun + " deploy/edited --overwrite --at " + then)
@@ -355,13 +425,18 @@ final class RestoreObjectsTest {
     Cli.Outcome outcome =
         restore("svc/old svc/port cm/frozen pvc/data cm/never --overwrite --at " + then);
 
-    assertThat(outcome.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(shortfalls(outcome))
+        .extracting(text -> text.replaceFirst(" \\(.*", ""))
+        .containsExactly(
+            "1 object is not restored",
+            "3 objects are back, but not as before",
+            "1 object is not in the backup at this point");
     assertThat(outcome.json().findValuesAsText("result"))
         .containsExactly("failed", "created", "created", "created");
     assertThat(outcome.out())
         .containsSubsequence(
             "immutable", "its volume lost is gone", "a new cluster IP", "new node ports");
-    assertThat(outcome.err()).contains("there is no configmaps/never in namespace default");
+    assertThat(outcome.err()).contains("configmaps/never in namespace default");
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.lodestone.console.action;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.console.config.ClusterConfig.KubernetesConfig;
 import io.lodestone.console.keys.KubernetesKeys;
 import io.lodestone.console.monitor.Cluster;
@@ -11,19 +10,17 @@ import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
-import io.lodestone.kubernetes.apply.ApplyPlan;
 import io.lodestone.kubernetes.apply.DryRun;
+import io.lodestone.kubernetes.apply.ObjectOutcome;
+import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
 import io.lodestone.kubernetes.apply.ObjectRestore;
+import io.lodestone.kubernetes.apply.ObjectRestoreResult;
 import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.client.Kubeconfig;
-import io.lodestone.kubernetes.resource.BuiltInTypes;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.kubernetes.resource.ObjectQuery;
-import io.lodestone.kubernetes.resource.ObjectRef;
-import io.lodestone.kubernetes.resource.ObjectSelection;
-import io.lodestone.kubernetes.resource.ObjectSelection.ObjectPattern;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.deletions.Deletion;
@@ -48,7 +45,6 @@ final class RestoreObjectsAction implements Action {
   private final ObjectQuery query;
   private final boolean overwrite;
   private final RestorePoint point;
-  private Remainder remainder = Remainder.NONE;
 
   RestoreObjectsAction(Cluster cluster, Parameters parameters, Path spool) throws IOException {
     this.cluster = cluster;
@@ -144,7 +140,9 @@ final class RestoreObjectsAction implements Action {
       if (kubernetes.kubeconfig().isEmpty()) {
         return ActionPlan.of(how).withNotes(notes).withCommand(command);
       }
-      ObjectOutcomes outcomes = restore(selected, DryRun.SERVER, text -> {});
+      ObjectOutcomes outcomes = new ObjectOutcomes();
+      ObjectRestore restore = restore(selected, outcomes::add);
+      requireFound(restore.preview(restore.plan(), DryRun.SERVER).result());
       return ActionPlan.of("Result of a server-side dry run: " + outcomes.summary() + ".", how)
           .withNotes(notes)
           .withItems(outcomes.first(), outcomes.total())
@@ -153,27 +151,26 @@ final class RestoreObjectsAction implements Action {
   }
 
   @Override
-  public String run(JobRunner runner) throws IOException {
-    ObjectOutcomes outcomes;
+  public String run(JobRunner runner) throws IOException, InterruptedException {
+    ObjectOutcomes outcomes = new ObjectOutcomes();
     try (SelectedObjects selected = select(shownInPreview -> {})) {
-      outcomes = restore(selected, DryRun.NONE, runner::progress);
-    }
-    remainder = outcomes.remainder();
-    if (!outcomes.firstFailure().isEmpty()) {
-      throw new LodestoneException(
-          outcomes.summary() + "; " + outcomes.firstFailure(),
-          "fix the errors, then run this again");
+      Consumer<ObjectOutcome> progress =
+          outcome -> {
+            outcomes.add(outcome);
+            outcome.next().map(KeyText::visible).ifPresent(runner::advise);
+            runner.progress(outcomes.summary());
+          };
+      ObjectRestoreResult result = runner.run(restore(selected, progress));
+      requireFound(result);
+      if (result.count(RestoreAction.KEPT) > 0) {
+        runner.advise("to change the kept objects back too, go back and check 'Also overwrite'");
+      }
     }
     return "From revision "
         + Formats.number(point.moment().revision())
         + ": "
         + outcomes.summary()
         + ".";
-  }
-
-  @Override
-  public Remainder remainder() {
-    return remainder;
   }
 
   private SelectedObjects select(Consumer<String> warnings) throws IOException {
@@ -192,50 +189,17 @@ final class RestoreObjectsAction implements Action {
                     "choose a revision or a time instead"));
   }
 
-  private ObjectOutcomes restore(SelectedObjects selected, DryRun dryRun, Consumer<String> progress)
-      throws IOException {
+  private ObjectRestore restore(SelectedObjects selected, Consumer<ObjectOutcome> progress) {
     Kubeconfig kubeconfig =
         Kubeconfig.read(List.of(kubernetes.kubeconfig().orElseThrow()), Optional.empty());
-    ObjectOutcomes outcomes = new ObjectOutcomes();
-    List<ObjectRef> missing =
-        new ObjectRestore(ApiServerClient.connect(kubeconfig), dryRun, overwrite)
-            .run(
-                new ApplyPlan(selected.cluster(), selected.selection()),
-                outcome -> {
-                  outcomes.add(outcome);
-                  progress.accept(outcomes.summary());
-                });
-    if (!missing.isEmpty() || outcomes.isEmpty()) {
+    return new ObjectRestore(selected, ApiServerClient.connect(kubeconfig), overwrite, progress);
+  }
+
+  private void requireFound(ObjectRestoreResult result) {
+    if (result.counts().isEmpty()) {
       throw RequestException.notFound(
           "the backup has no " + subject() + " at " + point.moment().label(),
           "choose an earlier point in time");
     }
-    halfDeleted(selected).forEach(outcomes::addHalfDeleted);
-    return outcomes;
-  }
-
-  /** The named namespaces and CRDs that Kubernetes was emptying at the point. */
-  private static List<ObjectRef> halfDeleted(SelectedObjects selected) throws IOException {
-    List<ObjectPattern> owners =
-        selected.selection().named().stream()
-            .filter(
-                ref ->
-                    List.of(BuiltInTypes.NAMESPACES, BuiltInTypes.DEFINITIONS).contains(ref.type()))
-            .map(ObjectPattern::of)
-            .toList();
-    List<ObjectRef> found = new ArrayList<>();
-    if (!owners.isEmpty()) {
-      List<ObjectRef> unused =
-          selected
-              .cluster()
-              .list(
-                  new ObjectSelection(owners, LabelSelector.EVERYTHING),
-                  owner -> {
-                    if (owner.json().path("metadata").hasNonNull("deletionTimestamp")) {
-                      found.add(owner.ref());
-                    }
-                  });
-    }
-    return found;
   }
 }

@@ -61,10 +61,6 @@ public final class ApplyPlan {
     this.selection = selection;
   }
 
-  ClusterObjects cluster() {
-    return cluster;
-  }
-
   /** Visits the steps in order. Returns the named objects that do not exist. */
   public List<ObjectRef> visit(Consumer<ApplyStep> visitor) throws IOException {
     return cluster.listForRestore(
@@ -94,10 +90,15 @@ public final class ApplyPlan {
     if (actsOnce(object) && !manifest.has("status")) {
       notes.add("it is a one-off object, and will run again if it is created");
     }
-    if (object.json().path("metadata").has("deletionTimestamp")) {
+    if (object.isTerminating()) {
       notes.add(deletionNote(object));
     }
-    return new ApplyStep(object, Optional.of(manifest), statusIsData, String.join("; ", notes));
+    return new ApplyStep(
+        object,
+        Optional.of(manifest),
+        statusIsData,
+        String.join("; ", notes),
+        selection.patternOf(ref).isEmpty());
   }
 
   private String deletionNote(KubernetesObject object) {

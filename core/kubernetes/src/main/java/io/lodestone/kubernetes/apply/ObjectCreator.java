@@ -11,11 +11,14 @@ import io.lodestone.kubernetes.resource.ObjectRef;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Creates the missing objects of a restore, and explains refusals. Confined to one thread. */
 final class ObjectCreator {
@@ -27,9 +30,16 @@ final class ObjectCreator {
   /** The namespaces and definitions that were created, or would be in a dry run. */
   private final Map<ObjectRef, Long> createdAtNanos = new HashMap<>();
 
+  private final Set<ObjectRef> absentOwners = new LinkedHashSet<>();
+
   ObjectCreator(ApiServerClient server, DryRun dryRun) {
     this.server = server;
     this.dryRun = dryRun;
+  }
+
+  /** The namespaces and CRDs for whose lack the server has refused an object. */
+  Set<ObjectRef> absentOwners() {
+    return Collections.unmodifiableSet(absentOwners);
   }
 
   boolean hasCreatedNamespaceOf(ObjectRef ref) {
@@ -71,7 +81,8 @@ final class ObjectCreator {
       return created(ref, "not checked, since its namespace does not exist yet");
     }
     if (response.isSuccess() || (elsewhere && response.isAlreadyExists())) {
-      return created(ref, String.join("; ", notes));
+      return created(ref, "")
+          .map(done -> notes.isEmpty() ? done : done.withFlaw(String.join("; ", notes)));
     }
     return response.isAlreadyExists()
         ? Optional.empty()
@@ -120,15 +131,19 @@ final class ObjectCreator {
     return false;
   }
 
-  private static String refusal(ObjectRef ref, ObjectNode manifest, ApiResponse response) {
+  private String refusal(ObjectRef ref, ObjectNode manifest, ApiResponse response) {
     if (!response.isNotFound()) {
       return response.message();
     }
     if (response.body().at("/details/kind").asText().equals("namespaces")) {
+      absentOwners.add(new ObjectRef(BuiltInTypes.NAMESPACES, "", ref.namespace()));
       return "its namespace does not exist: restore ns/" + ref.namespace() + " too";
     }
     if (response.body().at("/details/kind").isTextual()) {
       return response.message();
+    }
+    if (ref.type().isCustom()) {
+      absentOwners.add(ref.type().definition());
     }
     return "the cluster does not serve it in "
         + manifest.path("apiVersion").asText()

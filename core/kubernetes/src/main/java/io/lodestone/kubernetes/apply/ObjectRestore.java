@@ -1,155 +1,98 @@
 package io.lodestone.kubernetes.apply;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.lodestone.api.KeyText;
-import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
-import io.lodestone.kubernetes.backup.KubernetesObject;
+import io.lodestone.api.Consent;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Outcome;
+import io.lodestone.api.Shortfall;
+import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.client.ApiPath;
 import io.lodestone.kubernetes.client.ApiResponse;
 import io.lodestone.kubernetes.client.ApiServerClient;
-import io.lodestone.kubernetes.codec.JsonTrees;
-import io.lodestone.kubernetes.diff.FieldChange;
-import io.lodestone.kubernetes.diff.FieldDiff;
-import io.lodestone.kubernetes.diff.Noise;
-import io.lodestone.kubernetes.remedy.ObjectRemedy;
+import io.lodestone.kubernetes.client.Kubeconfig;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Carries out an {@link ApplyPlan} at an API server. Creates the objects that are missing, and
- * deletes none. If the server refuses one object, the others still follow. A second run finishes
- * what an interrupted one has left. Confined to one thread.
+ * Restores objects of a backup through an API server. Creates those that are missing, and deletes
+ * none. If the server refuses one object, the others still follow. A second run finishes what an
+ * interrupted one has left. Confined to one thread.
+ *
+ * @param overwrite whether an object that differs in the cluster is changed back
+ * @param progress gets each object once, when it is done
  */
-public final class ObjectRestore {
-  private static final int FIELDS_NAMED = 3;
+@NullMarked
+public record ObjectRestore(
+    SelectedObjects objects,
+    ApiServerClient server,
+    boolean overwrite,
+    Consumer<ObjectOutcome> progress)
+    implements Operation<ObjectRestorePlan, ObjectRestoreResult> {
 
-  private final ApiServerClient server;
-  private final DryRun dryRun;
-  private final boolean overwrite;
-  private final ObjectCreator creator;
-  private final OwnerLinks owners;
-
-  /**
-   * @param overwrite whether an object that differs in the cluster is changed back
-   */
-  public ObjectRestore(ApiServerClient server, DryRun dryRun, boolean overwrite) {
-    this.server = dryRun == DryRun.NONE ? server : server.dryRun();
-    this.dryRun = dryRun;
-    this.overwrite = overwrite;
-    this.creator = new ObjectCreator(this.server, dryRun);
-    this.owners = new OwnerLinks(this.server, dryRun);
+  /** Fails unless the server is the backup's cluster, or its context was named. */
+  @Override
+  public ObjectRestorePlan plan() throws IOException {
+    Kubeconfig kubeconfig = server.kubeconfig();
+    return new ObjectRestorePlan(
+        kubeconfig.server().toString(),
+        kubeconfig.context(),
+        TargetCheck.require(server, objects.cluster()),
+        objects.cluster().state().revision());
   }
 
-  /**
-   * Reports each object once, when it is done; one that needs its owners back is done at the end.
-   * Returns the named objects that the backup lacks. Sends no object unless the server is the
-   * backup's cluster, or its context was named.
-   */
-  public List<ObjectRef> run(ApplyPlan plan, Consumer<ObjectOutcome> outcomes) throws IOException {
-    TargetCheck.require(server, plan.cluster());
-    try {
-      List<ObjectRef> missing = plan.visit(step -> restore(step).ifPresent(outcomes));
-      owners.link(outcomes);
-      return missing;
-    } finally {
-      owners.reportUnlinked(outcomes);
+  /** Returns what a run would do, and the shortfalls that can be foreseen. Stores nothing. */
+  public Outcome<ObjectRestoreResult> preview(ObjectRestorePlan plan, DryRun dryRun)
+      throws IOException {
+    if (dryRun == DryRun.NONE) {
+      throw new IllegalArgumentException("a preview is a dry run");
     }
+    ObjectRestoreResult result = write(plan, dryRun);
+    return new Outcome<>(result, result.shortfalls());
   }
 
-  /** Empty if the outcome waits for the object's owners. */
-  private Optional<ObjectOutcome> restore(ApplyStep step) {
-    ObjectRef ref = step.source().ref();
-    if (step.manifest().isEmpty()) {
-      RestoreAction action = step.isFailure() ? RestoreAction.FAILED : RestoreAction.SKIPPED;
-      return Optional.of(withNotes(new ObjectOutcome(ref, action, ""), step));
-    }
-    ObjectNode manifest = step.manifest().get();
-    ApiPath path = ApiPath.of(ref, manifest);
-    ApiResponse live = server.get(path.object());
-    Optional<String> obstacle = ClaimBinding.obstacle(server, ref, manifest, live.body());
-    Optional<ObjectOutcome> created = Optional.empty();
-    if (live.isNotFound()) {
-      created = creator.create(ref, manifest);
-      if (created.isEmpty()) {
-        live = server.get(path.object());
-      }
-    }
-    ObjectOutcome outcome =
-        withNotes(created.isPresent() ? created.get() : reconcile(step, manifest, live), step);
-    boolean restored =
-        outcome.action() != RestoreAction.FAILED && outcome.action() != RestoreAction.KEPT;
-    if (restored && obstacle.isPresent()) {
-      outcome = outcome.withNext(obstacle.get());
-    }
-    return restored && owners.defer(step.source(), live.body(), outcome)
-        ? Optional.empty()
-        : Optional.of(outcome);
+  @Override
+  public ObjectRestoreResult act(ObjectRestorePlan plan, Consent consent) throws IOException {
+    return write(plan, DryRun.NONE);
   }
 
-  private static ObjectOutcome withNotes(ObjectOutcome outcome, ApplyStep step) {
-    KubernetesObject source = step.source();
-    ObjectOutcome noted = outcome.withNote(step.note());
-    return source
-        .value()
-        .problem()
-        .map(
-            problem ->
-                noted.withNote(
-                    KeyText.of(source.key()) + ": " + problem.cause() + "; " + problem.hint(),
-                    problem.remedies()))
-        .orElse(noted);
+  private ObjectRestoreResult write(ObjectRestorePlan plan, DryRun dryRun) throws IOException {
+    if (plan.clusterUid().isPresent() && !plan.clusterUid().equals(TargetCheck.uidOf(server))) {
+      throw new LodestoneException(
+          plan.server() + " is no longer the cluster for which the restore was planned",
+          "check where the kubeconfig leads, and run this again");
+    }
+    return new ObjectWriter(server, dryRun, overwrite, progress)
+        .write(new ApplyPlan(objects.cluster(), objects.selection()));
   }
 
-  /** Deals with an object that the cluster has. */
-  private ObjectOutcome reconcile(ApplyStep step, ObjectNode manifest, ApiResponse live) {
-    ObjectRef ref = step.source().ref();
+  /** Reads each object back, since a controller or the garbage collector may have deleted it. */
+  @Override
+  public List<Shortfall> prove(ObjectRestorePlan plan, ObjectRestoreResult result) {
+    List<String> lost = new ArrayList<>();
+    for (Map.Entry<ObjectRef, ApiPath> written : result.written().entrySet()) {
+      whyMissing(server.get(written.getValue().object()))
+          .ifPresent(reason -> lost.add(written.getKey() + ": " + reason));
+    }
+    List<Shortfall> shortfalls = new ArrayList<>(result.shortfalls());
+    if (!lost.isEmpty()) {
+      shortfalls.add(
+          new Shortfall(
+              ObjectRestoreResult.describe("restored, but not found afterwards", lost),
+              "stop whatever deletes them, such as a controller that prunes, and run this again"));
+    }
+    return shortfalls;
+  }
+
+  private static Optional<String> whyMissing(ApiResponse live) {
     if (!live.isSuccess()) {
-      return new ObjectOutcome(ref, RestoreAction.FAILED, live.message());
+      return Optional.of(live.message());
     }
-    if (live.body().path("metadata").has("deletionTimestamp")) {
-      return new ObjectOutcome(
-          ref, RestoreAction.FAILED, "it is still being deleted: run this again when it is gone");
-    }
-    ObjectNode present = Manifests.of(ref.type(), live.body(), step.statusIsData());
-    List<FieldChange> changes = FieldDiff.between(present, manifest, Noise::isFieldBesideStatus);
-    if (changes.isEmpty()) {
-      return new ObjectOutcome(ref, RestoreAction.SAME, "");
-    }
-    String fields = FieldChange.summary(changes, FIELDS_NAMED);
-    // In a namespace that this run has created, controllers may have been quicker with a default.
-    if (!overwrite && !creator.hasCreatedNamespaceOf(ref)) {
-      return new ObjectOutcome(
-          ref, RestoreAction.KEPT, "differs in " + fields, List.of(ObjectRemedy.OVERWRITE));
-    }
-    ApiResponse patched =
-        dryRun == DryRun.CLIENT
-            ? live
-            : server.patch(ApiPath.of(ref, manifest).object(), mergePatch(present, manifest));
-    return patched.isSuccess()
-        ? new ObjectOutcome(ref, RestoreAction.OVERWRITTEN, fields)
-        : new ObjectOutcome(ref, RestoreAction.FAILED, patched.message());
-  }
-
-  /** The JSON merge patch (RFC 7386) from one manifest to another. It spares what neither has. */
-  private static ObjectNode mergePatch(JsonNode from, JsonNode to) {
-    ObjectNode patch = JsonTrees.object();
-    from.forEachEntry(
-        (name, value) -> {
-          if (!to.has(name)) {
-            patch.putNull(name);
-          }
-        });
-    to.forEachEntry(
-        (name, value) -> {
-          JsonNode old = from.path(name);
-          if (!old.equals(value)) {
-            patch.set(name, old.isObject() && value.isObject() ? mergePatch(old, value) : value);
-          }
-        });
-    return patch;
+    return live.isTerminating() ? Optional.of("it is being deleted again") : Optional.empty();
   }
 }

@@ -87,7 +87,7 @@ final class OwnerLinks {
       if (uid.isPresent()) {
         references.add(JsonTrees.objectAt(owner.json().deepCopy()).put("uid", uid.get()));
       } else if (!wouldExist.contains(owner.uid())) {
-        outcome = outcome.withNote("it loses its owner " + owner + ", which is not in the cluster");
+        outcome = outcome.withFlaw("it loses its owner " + owner + ", which is not in the cluster");
       }
     }
     if (references.isEmpty() || dryRun != DryRun.NONE) {

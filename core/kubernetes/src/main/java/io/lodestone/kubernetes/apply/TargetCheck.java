@@ -25,16 +25,19 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TargetCheck {
   private static final ObjectRef SYSTEM = new ObjectRef(BuiltInTypes.NAMESPACES, "", "kube-system");
+  private static final String SYSTEM_PATH = "/api/v1/namespaces/" + SYSTEM.name();
 
   private TargetCheck() {}
 
-  /** Fails unless the context was named, or the server is known to be the backup's cluster. */
-  static void require(ApiServerClient server, ClusterObjects backup) throws IOException {
+  /**
+   * Fails unless the context was named, or the server is known to be the backup's cluster. Returns
+   * the server's uid, if it can be read.
+   */
+  static Optional<String> require(ApiServerClient server, ClusterObjects backup)
+      throws IOException {
     Kubeconfig kubeconfig = server.kubeconfig();
-    if (kubeconfig.isContextNamed()) {
-      return;
-    }
-    Optional<String> doubt = doubt(server, backup);
+    ApiResponse live = server.get(SYSTEM_PATH);
+    Optional<String> doubt = kubeconfig.isContextNamed() ? Optional.empty() : doubt(live, backup);
     if (doubt.isPresent()) {
       throw new LodestoneException(
               "the current context "
@@ -46,15 +49,23 @@ final class TargetCheck {
               "name the context of the cluster that is to get the objects")
           .remediedBy(ObjectRemedy.NAME_CONTEXT);
     }
+    return uidIn(live);
   }
 
-  private static Optional<String> doubt(ApiServerClient server, ClusterObjects backup)
+  static Optional<String> uidOf(ApiServerClient server) {
+    return uidIn(server.get(SYSTEM_PATH));
+  }
+
+  private static Optional<String> uidIn(ApiResponse live) {
+    return live.isSuccess() ? Optional.of(uid(live.body())) : Optional.empty();
+  }
+
+  private static Optional<String> doubt(ApiResponse live, ClusterObjects backup)
       throws IOException {
     String stored = storedUid(backup);
     if (stored.isEmpty()) {
       return Optional.of("may not be the backup's cluster: the backup has no readable kube-system");
     }
-    ApiResponse live = server.get("/api/v1/namespaces/" + SYSTEM.name());
     if (!live.isSuccess()) {
       return Optional.of("may not be the backup's cluster: " + live.message());
     }

@@ -18,6 +18,15 @@ public record KubernetesObject(ObjectRef ref, ByteString key, long revision, Dec
     return value.object();
   }
 
+  public String uid() {
+    return json().at("/metadata/uid").asText();
+  }
+
+  /** Whether Kubernetes had begun to delete this version. */
+  public boolean isTerminating() {
+    return json().path("metadata").hasNonNull("deletionTimestamp");
+  }
+
   public List<OwnerReference> owners() {
     return json().at("/metadata/ownerReferences").valueStream().map(OwnerReference::new).toList();
   }

@@ -22,6 +22,11 @@ public record ApiResponse(int status, ObjectNode body) {
     return !isSuccess() && body.path("reason").asText().equals("AlreadyExists");
   }
 
+  /** Whether the answer is an object that Kubernetes has begun to delete. */
+  public boolean isTerminating() {
+    return body.path("metadata").hasNonNull("deletionTimestamp");
+  }
+
   /** Why the request was refused, in the server's words. */
   public String message() {
     return body.path("message").asText("the server answered with HTTP status " + status);

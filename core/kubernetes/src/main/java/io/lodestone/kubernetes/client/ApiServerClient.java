@@ -66,9 +66,17 @@ public final class ApiServerClient {
     return send(request(path));
   }
 
+  /** Reads an object again for as long as {@code isPremature} holds for the answer. */
+  public ApiResponse get(String path, Predicate<ApiResponse> isPremature) {
+    return repeat(request(path), isPremature);
+  }
+
   /** Creates an object. Tries again for as long as {@code isPremature} holds for the answer. */
   public ApiResponse post(String path, ObjectNode object, Predicate<ApiResponse> isPremature) {
-    HttpRequest.Builder request = write("POST", path, "application/json", object);
+    return repeat(write("POST", path, "application/json", object), isPremature);
+  }
+
+  private ApiResponse repeat(HttpRequest.Builder request, Predicate<ApiResponse> isPremature) {
     ApiResponse response = send(request);
     while (isPremature.test(response)) {
       pause(FIRST_PAUSE);

@@ -25,6 +25,11 @@ public record DecodedValue(
     public DecodeProblem {
       remedies = List.copyOf(remedies);
     }
+
+    /** Whether only the stored bytes have all of the object. */
+    public boolean omitsFields() {
+      return remedies.contains(ObjectRemedy.READ_RAW);
+    }
   }
 
   static DecodedValue of(ObjectNode object) {
