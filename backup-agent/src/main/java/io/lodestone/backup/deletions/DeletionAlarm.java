@@ -16,6 +16,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.DeclineTracker;
 import io.lodestone.repository.deletions.Deletion;
 import io.lodestone.repository.deletions.DeletionFinder;
+import io.lodestone.repository.deletions.DeletionFinder.Start;
 import io.lodestone.repository.deletions.DeletionJudge;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.deletions.MassDeletion;
@@ -174,9 +175,9 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
   private Optional<Found> report(Found found) {
     boolean mayBeStored =
         found.deletion().revision() <= durable || !lineage.equals(Optional.of(found.lineage()));
-    Optional<Deletion> start = mayBeStored ? findStart(found) : Optional.empty();
+    Optional<Start> start = mayBeStored ? findStart(found) : Optional.empty();
     if (start.isPresent()) {
-      tell(found, mark(found, start.get()), start);
+      tell(found, mark(found, start.get().widest()), start);
       return Optional.empty();
     }
     if (found.at().plus(DeclineTracker.PAUSE).isAfter(clock.instant())) {
@@ -187,7 +188,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
         .filter(later -> !mayBeStored);
   }
 
-  private Optional<Deletion> findStart(Found found) {
+  private Optional<Start> findStart(Found found) {
     try {
       return DeletionFinder.withoutReadAhead(repository, found.lineage(), spool)
           .startOf(found.deletion(), policy.rule());
@@ -202,12 +203,12 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     return Optional.empty();
   }
 
-  private void tell(Found found, String point, Optional<Deletion> start) {
+  private void tell(Found found, String point, Optional<Start> start) {
     if (found.told()) {
       return;
     }
     List<String> parts = new ArrayList<>(List.of(found.deletion().describe(), point));
-    start.ifPresent(known -> parts.addAll(known.doubts()));
+    start.ifPresent(known -> parts.addAll(known.own().doubts()));
     String text = String.join("; ", parts);
     String command = found.deletion().command(name, found.lineage(), start);
     LOG.atWarn()

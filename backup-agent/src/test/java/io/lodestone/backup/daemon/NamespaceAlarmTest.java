@@ -1,12 +1,14 @@
 package io.lodestone.backup.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStores;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,8 +70,13 @@ final class NamespaceAlarmTest {
         assertThat(reports.list())
             .singleElement()
             .returns("the namespace shop was deleted", DeletionIncident::description);
-        assertThat(repository.resolver(Clock.systemUTC()).toRestore(last).revision())
-            .isGreaterThanOrEqualTo(beforeLast);
+        List<AmbiguousDeletionException.Candidate> candidates =
+            catchThrowableOfType(
+                    AmbiguousDeletionException.class,
+                    () -> repository.resolver(Clock.systemUTC()).toRestore(last))
+                .candidates();
+        assertThat(Long.parseLong(candidates.get(0).at())).isGreaterThanOrEqualTo(beforeLast);
+        assertThat(candidates).hasSizeGreaterThan(1);
       }
     }
   }

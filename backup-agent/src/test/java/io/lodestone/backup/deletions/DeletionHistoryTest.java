@@ -2,6 +2,7 @@ package io.lodestone.backup.deletions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -14,6 +15,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.deletions.DeletionRule;
 import io.lodestone.repository.keys.Keyset;
@@ -118,6 +120,14 @@ final class DeletionHistoryTest {
         .revision();
   }
 
+  private List<Long> candidates() {
+    return catchThrowableOfType(AmbiguousDeletionException.class, this::beforeLastDeletion)
+        .candidates()
+        .stream()
+        .map(one -> Long.parseLong(one.at()))
+        .toList();
+  }
+
   private List<String> menu() throws Exception {
     return repository.resolver(Clock.systemUTC()).moments().stream()
         .skip(1)
@@ -127,7 +137,7 @@ final class DeletionHistoryTest {
 
   @Test
   @Tag("ci")
-  void choosesLastNamespaceAndIgnoresPodsAndLeases() throws Exception {
+  void listsBothNamespacesAndIgnoresPodsAndLeases() throws Exception {
     long trial = deleteNamespace("trial");
     createNamespace("orders", 25);
     long shop = deleteNamespace("shop");
@@ -142,7 +152,7 @@ final class DeletionHistoryTest {
     etcd.etcdctl("lease", "revoke", Long.toHexString(lease));
     backup().untilCaughtUp().run();
 
-    assertThat(beforeLastDeletion()).isEqualTo(shop);
+    assertThat(candidates()).containsExactly(shop, trial);
     assertThat(menu())
         .containsExactly(
             shop + " before the namespace shop was deleted",
@@ -150,17 +160,16 @@ final class DeletionHistoryTest {
   }
 
   @Test
-  void choosesShortLivedNamespaceAndNamesEarlierAlarm() throws Exception {
+  void listsShortLivedNamespaceAndEarlierAlarm() throws Exception {
     long shop = deleteNamespace("shop");
     backup().untilCaughtUp().run();
     repository.markUntil(lineage(), shop, Instant.now().plusSeconds(600), clock());
+    elapsed = elapsed.plusHours(1);
     createNamespace("preview", 30);
     long preview = deleteNamespace("preview");
     backup().untilCaughtUp().run();
 
-    assertThat(beforeLastDeletion()).isEqualTo(preview);
-    assertThat(menu().get(0))
-        .endsWith("(the last alarm was for the deletion after revision " + shop + ")");
+    assertThat(candidates()).containsExactly(preview, shop);
   }
 
   @Test
@@ -168,6 +177,7 @@ final class DeletionHistoryTest {
     long shop = deleteNamespace("shop");
     backup().untilCaughtUp().run();
     repository.markUntil(lineage(), shop, Instant.now().plusSeconds(600), clock());
+    elapsed = elapsed.plusHours(1);
     long queue = cluster.revision();
     etcd.etcdctl("del", "--prefix", "/queue/");
     backup().untilCaughtUp().run();

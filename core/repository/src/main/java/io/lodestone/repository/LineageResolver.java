@@ -217,15 +217,14 @@ public final class LineageResolver {
   private RecoveryMoment beforeLast(RecoveryTarget.Incident incident) throws IOException {
     MomentFinder finder = new MomentFinder(repository, origins, current());
     boolean isLoss = incident == RecoveryTarget.Incident.LOSS;
-    MomentFinder.MassDeletions deletions;
+    List<RecoveryMoment> found;
     try {
-      deletions =
-          isLoss ? new MomentFinder.MassDeletions(List.of(), List.of()) : finder.massDeletions();
+      found = isLoss ? finder.losses() : finder.lastMassDeletion(warnings).stream().toList();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while the log was read");
     }
-    List<RecoveryMoment> found = isLoss ? finder.losses() : deletions.moments();
+
     if (found.isEmpty()) {
       throw new LodestoneException(
           "the backup has no " + (isLoss ? incident : RecoveryTarget.Incident.MASS_DELETION),
@@ -241,7 +240,7 @@ public final class LineageResolver {
               + ", "
               + other.description());
     }
-    deletions.doubts().forEach(warnings);
+
     return Iterables.getLast(found);
   }
 

@@ -18,9 +18,11 @@ import java.util.regex.Pattern;
  * of these the newest state. Immutable.
  *
  * @param before the kind of incident, of which the last one is meant
+ * @param undo for a restore of keys or objects, the set to bring back; {@code revision} is then the
+ *     one before it
  */
 public record RecoveryTarget(
-    OptionalLong revision, Optional<Instant> time, Optional<Incident> before) {
+    OptionalLong revision, Optional<Instant> time, Optional<Incident> before, Optional<Undo> undo) {
   /** What a repository can find in its history. */
   public enum Incident {
     MASS_DELETION,
@@ -49,6 +51,13 @@ public record RecoveryTarget(
     if (before.isPresent() && (revision.isPresent() || time.isPresent())) {
       throw new IllegalArgumentException("both a point and " + before);
     }
+    if (undo.isPresent() && revision.orElse(0) != undo.get().first() - 1) {
+      throw new IllegalArgumentException("both revision " + revision + " and " + undo);
+    }
+  }
+
+  public RecoveryTarget(OptionalLong revision, Optional<Instant> time, Optional<Incident> before) {
+    this(revision, time, before, Optional.empty());
   }
 
   public RecoveryTarget(OptionalLong revision, Optional<Instant> time) {
@@ -57,11 +66,15 @@ public record RecoveryTarget(
 
   /**
    * Reads a number as a revision, "before the last deletion", "... mass deletion" or "... loss" as
-   * that, and anything else as a time.
+   * that, the text of an {@link Undo} as that, and anything else as a time.
    *
    * @param times reads a time
    */
   public static RecoveryTarget parse(String text, Function<String, Instant> times) {
+    Optional<Undo> undo = Undo.parse(text);
+    if (undo.isPresent()) {
+      return of(undo.get());
+    }
     Matcher before = BEFORE.matcher(text.strip());
     if (before.matches()) {
       Incident deletion = before.group(1) == null ? Incident.DELETION : Incident.MASS_DELETION;
@@ -70,7 +83,7 @@ public record RecoveryTarget(
     if (text.strip().toLowerCase(Locale.ROOT).startsWith("before")) {
       throw new InvalidConfigException(
           "'" + text + "' is not a point that the backup can find",
-          "write 'before the last deletion', 'before the last mass deletion' or 'before the last loss'");
+          "write 'before the last deletion', 'before the last mass deletion', 'before the last loss', 'before deletion 120-134' or 'before change 120'");
     }
     Optional<Long> revision = Numbers.parse(text);
     if (revision.filter(number -> number < 0).isPresent()) {
@@ -84,6 +97,11 @@ public record RecoveryTarget(
   /** The point before the last incident of this kind. Only a repository knows it. */
   public static RecoveryTarget beforeLast(Incident incident) {
     return new RecoveryTarget(OptionalLong.empty(), Optional.empty(), Optional.of(incident));
+  }
+
+  public static RecoveryTarget of(Undo undo) {
+    return new RecoveryTarget(
+        OptionalLong.of(undo.first() - 1), Optional.empty(), Optional.empty(), Optional.of(undo));
   }
 
   public static RecoveryTarget of(long revision) {

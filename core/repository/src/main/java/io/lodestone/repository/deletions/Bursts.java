@@ -5,15 +5,18 @@ import io.lodestone.repository.deletions.Timeline.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides which deletions of a {@link Timeline} belong together. Confined to one thread.
  *
  * <p>A burst lasts while the keys of a track become fewer. It ends after {@link #PAUSE} without a
  * new low, after {@link #PAUSE_WITH_WRITES} if keys were written meanwhile, and when enough keys
- * were created. Within a burst, the deletion starts where most of the deleted keys were intact:
+ * were created. The {@link Grouping} may end it sooner. Within a burst, the deletion starts where
+ * most of the deleted keys were intact:
  *
  * <pre>{@code
  * delete a, update b, delete b, delete c      starts before b; a was deleted on purpose
@@ -27,7 +30,18 @@ final class Bursts {
   /** So many creations in a row show that normal work has resumed. */
   private static final long MOST_CREATIONS = DeletionRule.DEFAULT.atLeast();
 
+  /** So many keys without a hesitation are a step of their own. */
+  static final int STEP_KEYS = 5;
+
+  /** A tool rarely waits this long between two deletions. */
+  private static final Duration HESITATION = Duration.ofSeconds(5);
+
   private final Timeline timeline;
+  private final Grouping grouping;
+
+  /** The tracks and revisions in which a namespace or CRD is marked. */
+  private final Set<List<Long>> ownerMarks = new HashSet<>();
+
   private final List<Burst> found = new ArrayList<>();
   private Optional<Open> open = Optional.empty();
 
@@ -38,12 +52,16 @@ final class Bursts {
    */
   record Burst(long track, long first, long last, long lowest, long deletions) {}
 
-  /** What an earlier start would lose. */
-  enum Loss {
-    /** Only the deleted keys are restored, so only their changes count. */
-    DELETED_KEYS,
-    /** The whole cluster goes back, so every write counts. */
-    ALL_WRITES
+  /** How readily deletions count as one. */
+  enum Grouping {
+    /**
+     * For a person's choice. Like {@link #INCIDENTS}, and a hesitation ends a step of several keys.
+     */
+    STEPS,
+    /** The mark of a namespace or CRD begins a deletion of its own. */
+    INCIDENTS,
+    /** For a whole cluster, which loses every write after the start. */
+    CLUSTER
   }
 
   private static final class Open {
@@ -56,6 +74,7 @@ final class Bursts {
     long mostMissing;
     long active;
     long creations;
+    long step;
     boolean written;
 
     Open(Event first) {
@@ -64,14 +83,27 @@ final class Bursts {
     }
   }
 
-  private Bursts(Timeline timeline) {
+  private Bursts(Timeline timeline, Grouping grouping) {
     this.timeline = timeline;
+    this.grouping = grouping;
   }
 
-  /** Returns the bursts by track, the oldest first. */
-  static List<Burst> of(Timeline timeline) throws IOException {
-    Bursts bursts = new Bursts(timeline);
-    timeline.visitAll(bursts::take);
+  /** Returns the bursts from a revision on, by track, the oldest first. */
+  static List<Burst> of(Timeline timeline, ObjectStorage storage, Grouping grouping, long from)
+      throws IOException {
+    Bursts bursts = new Bursts(timeline, grouping);
+    timeline.visitAll(
+        event -> {
+          if (event.kind() == Kind.BEGIN && storage.isOwner(event.key())) {
+            bursts.ownerMarks.add(List.of(event.track(), event.revision()));
+          }
+        });
+    timeline.visitAll(
+        event -> {
+          if (event.revision() >= from) {
+            bursts.take(event);
+          }
+        });
     bursts.close();
     return bursts.found;
   }
@@ -93,7 +125,18 @@ final class Bursts {
     if (event.kind() != Kind.BEGIN || event.revision() == burst.last) {
       return false;
     }
+    if (grouping != Grouping.CLUSTER
+        && ownerMarks.contains(List.of(burst.track, event.revision()))
+        && !ownerMarks.contains(List.of(burst.track, burst.first))) {
+      return true;
+    }
     Duration pause = timeline.timeOf(event.revision()).since(timeline.timeOf(burst.active));
+    if (pause.compareTo(HESITATION) >= 0) {
+      if (grouping == Grouping.STEPS && burst.step >= STEP_KEYS) {
+        return true;
+      }
+      burst.step = 0;
+    }
     return pause.compareTo(burst.written ? PAUSE_WITH_WRITES : PAUSE) >= 0;
   }
 
@@ -102,6 +145,7 @@ final class Bursts {
       case BEGIN -> {
         burst.last = event.revision();
         burst.deletions++;
+        burst.step++;
         burst.creations = 0;
         if (++burst.missing > burst.mostMissing) {
           burst.mostMissing = burst.missing;
@@ -139,8 +183,8 @@ final class Bursts {
    * Splits a burst where the most keys were intact; among equal places, at the latest. Returns the
    * deletion from there on, and then what came before it, if anything did.
    */
-  static List<Burst> split(Burst burst, Timeline timeline, Loss loss) throws IOException {
-    StartSearch search = new StartSearch(burst, loss);
+  static List<Burst> split(Burst burst, Timeline timeline, Grouping grouping) throws IOException {
+    StartSearch search = new StartSearch(burst, grouping);
     timeline.visit(burst.track, burst.first, burst.lowest, search);
     Burst later =
         new Burst(
@@ -155,7 +199,7 @@ final class Bursts {
 
   private static final class StartSearch implements Timeline.EventVisitor {
     private final Burst burst;
-    private final Loss loss;
+    private final Grouping grouping;
     private long intact;
     private long mostIntact;
     private long seen;
@@ -165,9 +209,9 @@ final class Bursts {
     long earlier;
     long earlierLast;
 
-    StartSearch(Burst burst, Loss loss) {
+    StartSearch(Burst burst, Grouping grouping) {
       this.burst = burst;
-      this.loss = loss;
+      this.grouping = grouping;
       this.start = burst.first;
     }
 
@@ -189,7 +233,7 @@ final class Bursts {
     }
 
     private boolean isLostWrite(Event event) {
-      return loss == Loss.DELETED_KEYS
+      return grouping != Grouping.CLUSTER
           ? event.kind() == Kind.LAST_WRITE && event.other() <= burst.last
           : event.kind() != Kind.LAST_WRITE && event.kind() != Kind.END;
     }

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Undo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keys that were deleted together, in one revision or in many. Immutable.
@@ -17,10 +19,11 @@ import java.util.Optional;
  * @param capturedLate whether the agent was away, so that it may have begun long before {@code at}
  * @param keys how many were deleted, without those that Kubernetes replaces by itself
  * @param first the first few of them, as people read them
+ * @param sample the same keys, as they are stored
  * @param prefix what all of them begin with; the key if it is only one
  * @param objects the namespace, or else the type, if all are Kubernetes objects of one
  * @param withOwner whether that namespace, or the CRD of that type, was deleted too
- * @param doubts sentences on other possible starts, and on what the backup does not show
+ * @param doubts sentences on what it leaves out, and on what the backup does not show
  */
 public record Deletion(
     Lineage lineage,
@@ -30,6 +33,7 @@ public record Deletion(
     boolean capturedLate,
     long keys,
     List<String> first,
+    List<ByteString> sample,
     ByteString prefix,
     Optional<KeyGroup> objects,
     boolean withOwner,
@@ -37,7 +41,13 @@ public record Deletion(
 
   public Deletion {
     first = List.copyOf(first);
+    sample = List.copyOf(sample);
     doubts = List.copyOf(doubts);
+  }
+
+  /** Names these revisions for good. Keys outside of {@link #prefix} may share them. */
+  public Undo undo() {
+    return Undo.ofDeletions(before + 1, last);
   }
 
   /** Says what was deleted, as in "namespace shop, 18 objects" or "40 keys below /routes/". */
@@ -80,8 +90,21 @@ public record Deletion(
         + (keys > first.size() ? " and " + (keys - first.size()) + " more" : "");
   }
 
-  Deletion withDoubts(List<String> all) {
+  /** Returns this deletion with more doubts. */
+  Deletion withDoubts(List<String> more) {
+    List<String> all = Stream.concat(doubts.stream(), more.stream()).toList();
     return new Deletion(
-        lineage, before, last, at, capturedLate, keys, first, prefix, objects, withOwner, all);
+        lineage,
+        before,
+        last,
+        at,
+        capturedLate,
+        keys,
+        first,
+        sample,
+        prefix,
+        objects,
+        withOwner,
+        all);
   }
 }

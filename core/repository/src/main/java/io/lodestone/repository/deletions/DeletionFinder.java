@@ -1,16 +1,21 @@
 package io.lodestone.repository.deletions;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.Undo;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.deletions.Bursts.Burst;
-import io.lodestone.repository.deletions.Bursts.Loss;
+import io.lodestone.repository.deletions.Bursts.Grouping;
+import io.lodestone.repository.deletions.DeletionChoice.Phrase;
 import io.lodestone.repository.deletions.DeletionWindow.Backup;
 import io.lodestone.repository.deletions.TimelineWriter.Tracks;
-import io.lodestone.repository.lookup.KeyOverlay;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
@@ -23,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Answers "when was this deleted?" from the log of one lineage, for every front end and for the
@@ -34,17 +38,32 @@ public final class DeletionFinder {
   private static final long FIRST_WINDOW = 20_000;
   private static final int WINDOW_GROWTH = 16;
 
-  private static final long LARGE = DeletionRule.DEFAULT.atLeast();
-
   private final Repository repository;
   private final Backup backup;
   private final RecoveryPointIndex index;
 
   /** Chooses among a window's deletions; empty if there is none, or if it must read further. */
-  private interface Search {
-    Optional<Deletion> in(DeletionWindow window, boolean isWhole)
-        throws IOException, InterruptedException;
+  private interface Search<T> {
+    Optional<T> in(DeletionWindow window, boolean isWhole) throws IOException, InterruptedException;
   }
+
+  /** What to read. */
+  private record Query(DeletionScope scope, Tracks tracks, Grouping grouping) {
+    Query(DeletionScope scope, Grouping grouping) {
+      this(scope, Tracks.ONE, grouping);
+    }
+  }
+
+  /**
+   * Where a mass deletion began.
+   *
+   * @param named the first revision of the deletion of the group that the alarm names
+   * @param own the deletion of all groups that raised the alarm
+   * @param widest that with whatever else was deleted right before it; the point for a whole
+   *     cluster
+   * @param losesWrites whether keys were written between the two starts
+   */
+  public record Start(long named, Deletion own, Deletion widest, boolean losesWrites) {}
 
   /**
    * @param spool the folder for temporary files
@@ -68,26 +87,145 @@ public final class DeletionFinder {
   }
 
   /**
-   * Finds a deletion of a scope.
+   * Finds a deletion of a scope, and adds its keys to a set.
    *
-   * @param overlay receives the keys whose last state is later than {@link Deletion#before}
+   * @throws AmbiguousDeletionException if the choice fits several
    */
-  public Optional<Deletion> find(DeletionScope scope, DeletionChoice choice, KeyOverlay overlay)
+  Optional<Deletion> find(DeletionScope scope, DeletionChoice choice, UndoKeys keys)
       throws IOException, InterruptedException {
     if (index.newest().isEmpty()) {
       return Optional.empty();
     }
     index.newest().get().requireKept(scope.range());
-    Search search = (window, isWhole) -> choose(window, isWhole, choice, overlay);
+    long end = Math.min(choice.upTo(), index.newestRevision());
+    Optional<Undo> named = choice.undo();
+    if (named.isPresent() && named.get().last().isPresent()) {
+      return collect(scope, named.get(), end, keys);
+    }
     Optional<Deletion> found =
-        searchBack(scope, Math.min(choice.upTo(), index.newestRevision()), search);
+        named.isPresent() ? from(scope, named.get(), end) : choose(scope, choice.phrase(), end);
+    if (found.isPresent()) {
+      Optional<Deletion> unused = collect(scope, found.get().undo(), end, keys);
+    }
+    return found;
+  }
+
+  /** Adds the keys of a scope that some revisions changed, and returns whether there is one. */
+  boolean findChanges(DeletionScope scope, Undo undo, UndoKeys keys)
+      throws IOException, InterruptedException {
+    long last = undo.last().orElseThrow();
+    // Across a gap, the log would show the changes of all its revisions as those of one.
+    index.covering(undo.first()).requireKept(scope.range());
+    index.covering(last).requireKept(scope.range());
+    return keys.addChanged(backup, scope, undo.first(), last);
+  }
+
+  /** Adds the keys whose deletion began in some revisions. Returns empty if there is none. */
+  private Optional<Deletion> collect(DeletionScope scope, Undo undo, long end, UndoKeys keys)
+      throws IOException, InterruptedException {
+    long last = undo.last().orElseThrow();
+    requireReached(undo, end);
+    Burst all = new Burst(0, undo.first(), last, last, 0);
+    Query query = new Query(scope.includingRoutine(), Grouping.INCIDENTS);
+    try (DeletionWindow window = readAround(query, undo.first(), last, end)) {
+      DeletionSummary summary = window.summarize(all);
+      if (summary.keys() == 0) {
+        return Optional.empty();
+      }
+      keys.addDeleted(backup, scope, window, all);
+      return Optional.of(window.describe(summary));
+    }
+  }
+
+  /** Finds the end of the deletion that began in a revision. */
+  private Optional<Deletion> from(DeletionScope scope, Undo undo, long end)
+      throws IOException, InterruptedException {
+    requireReached(undo, end);
+    for (long size = FIRST_WINDOW; ; size *= WINDOW_GROWTH) {
+      long last = Math.min(end, undo.first() + size);
+      try (DeletionWindow window =
+          readAround(new Query(scope, Grouping.INCIDENTS), undo.first(), last, end)) {
+        List<Burst> bursts = window.burstsFrom(undo.first());
+        if (bursts.isEmpty() || bursts.get(0).first() != undo.first()) {
+          return Optional.empty();
+        }
+        if (last == end || window.hasEnded(bursts.get(0))) {
+          return Optional.of(window.describe(window.summarize(bursts.get(0))));
+        }
+      }
+    }
+  }
+
+  private static void requireReached(Undo undo, long end) {
+    if (undo.last().orElse(undo.first()) > end) {
+      throw new LodestoneException(
+          "the backup ends at revision " + end + ", and so lacks revisions of '" + undo + "'",
+          "check the revisions and the lineage, or wait until the backup has caught up");
+    }
+  }
+
+  /**
+   * Reads some revisions, and as many around them as it takes to see where Kubernetes set its
+   * marks.
+   */
+  private DeletionWindow readAround(Query query, long first, long last, long end)
+      throws IOException, InterruptedException {
+    long after =
+        query.scope.mayHaveObjects()
+            ? capturedUpTo(
+                Math.max(Math.min(earliest(first - 1), first - 1), first - 1 - FIRST_WINDOW))
+            : first - 1;
+    DeletionWindow window = read(query, after, first - 1, last);
+    if (last == end || !window.hasOpenMarkFrom(first)) {
+      return window;
+    }
+    window.close();
+    return read(query, after, first - 1, end);
+  }
+
+  /**
+   * Reads the revisions in {@code (after, last]}. If it meets damage, it starts again at the next
+   * base, unless that is later than {@code latestStart}.
+   */
+  private DeletionWindow read(Query query, long after, long latestStart, long last)
+      throws IOException, InterruptedException {
+    DeletionWindow window = new DeletionWindow(backup, query.scope, query.tracks, query.grouping);
+    try {
+      window.read(after, last);
+      return window;
+    } catch (LodestoneException e) {
+      window.close();
+      Damage damage = Damage.orRethrow(e);
+      long next =
+          index.recoverable().stream()
+              .mapToLong(range -> range.base().state().revision())
+              .filter(base -> base > after && base >= window.reached() && base <= latestStart)
+              .min()
+              .orElseThrow(() -> e);
+      DeletionWindow later = read(query, next, latestStart, last);
+      later.beginsAfter(damage);
+      return later;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      window.close();
+      throw e;
+    }
+  }
+
+  private Optional<Deletion> choose(DeletionScope scope, Phrase phrase, long newest)
+      throws IOException, InterruptedException {
+    Query query = new Query(scope, Grouping.STEPS);
+    Search<Deletion> search =
+        (window, isWhole) -> new DeletionChooser(window, phrase).choose(isWhole);
+    Optional<Deletion> found = searchBack(query, newest, search);
     List<RecoverableRange> ranges = index.recoverable();
     for (int i = ranges.size() - 2; i >= 0 && found.isEmpty(); i--) {
       if (!index.isCompleteFrom(ranges.get(i)) && mayHaveDeleted(scope, ranges.get(i))) {
         long end = ranges.get(i).end().revision();
         long after = Math.max(ranges.get(i).firstRevision(), end - FIRST_WINDOW);
         long last = Math.max(end + 1, ranges.get(i + 1).firstRevision());
-        found = search(scope, after, last, search, /* isWhole= */ true);
+        try (DeletionWindow window = read(query, after, after, last)) {
+          found = search.in(window, /* isWhole= */ true);
+        }
       }
     }
     return found;
@@ -107,15 +245,23 @@ public final class DeletionFinder {
     return repository.marks(backup.lineage()).stream().map(Mark::revision).anyMatch(range::covers);
   }
 
-  private Optional<Deletion> searchBack(DeletionScope scope, long last, Search search)
+  private <T> Optional<T> searchBack(Query query, long last, Search<T> search)
       throws IOException, InterruptedException {
     long earliest = earliest(last);
     for (long size = FIRST_WINDOW; ; size = nextWindow(size, last)) {
       boolean isWhole = 2 * size >= last - earliest;
       long after = isWhole ? earliest : capturedUpTo(last - size);
-      Optional<Deletion> found = search(scope, after, last, search, isWhole);
-      if (found.isPresent() || isWhole) {
-        return found;
+      try (DeletionWindow window = read(query, after, last, last)) {
+        Optional<Damage> damage = window.damageBefore();
+        Optional<T> found = search.in(window, isWhole || damage.isPresent());
+        if (found.isEmpty() && damage.isPresent()) {
+          throw new CorruptDataException(
+              "the intact end of the log has no such deletion, and " + damage.get().message(),
+              "name a revision or a time at which the keys existed");
+        }
+        if (found.isPresent() || isWhole) {
+          return found;
+        }
       }
     }
   }
@@ -128,15 +274,6 @@ public final class DeletionFinder {
         .filter(distance -> distance >= 2 * size && distance <= grown * WINDOW_GROWTH / 4)
         .min()
         .orElse(grown);
-  }
-
-  private Optional<Deletion> search(
-      DeletionScope scope, long after, long last, Search search, boolean isWhole)
-      throws IOException, InterruptedException {
-    try (DeletionWindow window = new DeletionWindow(backup, scope, Tracks.ONE)) {
-      window.read(after, last);
-      return search.in(window, isWhole);
-    }
   }
 
   /** The first revision after which retention has removed nothing, up to {@code last}. */
@@ -161,72 +298,8 @@ public final class DeletionFinder {
         .orElseThrow();
   }
 
-  private Optional<Deletion> choose(
-      DeletionWindow window, boolean isWhole, DeletionChoice choice, KeyOverlay overlay)
-      throws IOException, InterruptedException {
-    DeletionWindow.Cursor deletions = window.backwards(window.bursts(), Loss.DELETED_KEYS);
-    Optional<Candidate> chosen = Optional.empty();
-    Optional<DeletionSummary> newest = Optional.empty();
-    boolean isSettled = false;
-    Optional<DeletionSummary> next = deletions.previous();
-    while (next.isPresent() && !isSettled) {
-      DeletionSummary deletion = next.get();
-      next = deletions.previous();
-      if (chosen.isPresent() && deletion.wasUndoneBefore(chosen.get().first())) {
-        isSettled = true;
-      } else if (fits(deletion, choice, chosen) && window.isWanted(deletion)) {
-        chosen = Optional.of(new Candidate(deletion, next));
-        newest = newest.or(() -> Optional.of(deletion));
-        isSettled = !choice.prefersLarge() || isLarge(deletion);
-      }
-    }
-    if (chosen.isEmpty()
-        || !(isWhole || (isSettled && window.isFarFromStart(chosen.get().deletion)))) {
-      return Optional.empty();
-    }
-    window.addChangesDuring(chosen.get().deletion.burst(), overlay);
-    Deletion found = window.describe(chosen.get().deletion, chosen.get().previous);
-    Deletion last = window.describe(newest.orElseThrow(), Optional.empty());
-    return Optional.of(last.before() == found.before() ? found : passingOver(found, last));
-  }
-
-  private record Candidate(DeletionSummary deletion, Optional<DeletionSummary> previous) {
-    long first() {
-      return deletion.burst().first();
-    }
-  }
-
-  /** An earlier deletion replaces a later, small one only if it is large or twice its size. */
-  private static boolean fits(
-      DeletionSummary deletion, DeletionChoice choice, Optional<Candidate> later) {
-    if (choice.afterRevision().isPresent()) {
-      long revision = choice.afterRevision().getAsLong() + 1;
-      return deletion.burst().first() <= revision && revision <= deletion.burst().last();
-    }
-    return later.isEmpty()
-        || isLarge(deletion)
-        || deletion.keys() > 2 * later.get().deletion.keys();
-  }
-
-  private static boolean isLarge(DeletionSummary deletion) {
-    return deletion.keys() >= LARGE || deletion.hasHead();
-  }
-
-  private static Deletion passingOver(Deletion chosen, Deletion later) {
-    String doubt =
-        "a smaller deletion came later, after revision "
-            + later.before()
-            + ": "
-            + Deletion.list(later.first(), later.keys())
-            + "; 'before the last deletion' means that one";
-    return chosen.withDoubts(Stream.concat(chosen.doubts().stream(), Stream.of(doubt)).toList());
-  }
-
-  /**
-   * Finds where a mass deletion began, for a restore of the whole cluster. That may be with other
-   * keys than those that raised the alarm. Empty if the backup does not show the deletion.
-   */
-  public Optional<Deletion> startOf(MassDeletion mass, DeletionRule rule)
+  /** Finds where a mass deletion began. Empty if the backup does not show it. */
+  public Optional<Start> startOf(MassDeletion mass, DeletionRule rule)
       throws IOException, InterruptedException {
     if (index.newest().isEmpty() || index.newestRevision() < mass.revision()) {
       return Optional.empty();
@@ -236,48 +309,67 @@ public final class DeletionFinder {
     ByteString kept = index.newest().get().prefix();
     DeletionScope all =
         DeletionScope.of(key -> ignored.stream().noneMatch(key::startsWith), kept, storage);
-    DeletionScope groups =
-        DeletionScope.of(key -> all.contains(key) && mass.concerns(key), kept, storage);
-    Optional<Deletion> own = lastUpTo(mass.revision(), groups, Loss.DELETED_KEYS);
+    Optional<Deletion> own = lastOf(mass, all);
     if (own.isEmpty()) {
-      return own;
+      return Optional.empty();
     }
     long began = own.get().before() + 1;
-    return lastUpTo(began, all, Loss.ALL_WRITES)
-        .filter(wider -> wider.last() == began && wider.before() < own.get().before())
-        .map(wider -> extending(own.get(), wider))
-        .or(() -> own);
+    long named =
+        mass.together().size() == 1
+            ? began
+            : lastOf(mass.alone(), all).orElse(own.get()).before() + 1;
+    Optional<Run> wider =
+        lastUpTo(began, new Query(all, Grouping.CLUSTER))
+            .filter(run -> run.deletion.last() == began && run.deletion.before() < began - 1);
+    return Optional.of(
+        new Start(
+            named,
+            own.get(),
+            wider.map(Run::deletion).orElse(own.get()),
+            wider.filter(Run::hasWrites).isPresent()));
   }
 
-  private static Deletion extending(Deletion own, Deletion wider) {
-    Set<String> doubts = new LinkedHashSet<>();
-    doubts.add(
-        "the deletion may have begun later: revision "
-            + own.before()
-            + " leaves out what was deleted just before, such as "
-            + wider.first().get(0));
-    own.doubts().stream().filter(one -> !one.contains("begun earlier")).forEach(doubts::add);
-    return wider.withDoubts(List.copyOf(doubts));
-  }
-
-  private Optional<Deletion> lastUpTo(long last, DeletionScope scope, Loss loss)
+  private Optional<Deletion> lastOf(MassDeletion mass, DeletionScope all)
       throws IOException, InterruptedException {
+    DeletionScope groups =
+        new DeletionScope(
+            all.range(),
+            key -> all.contains(key) && mass.concerns(key),
+            Optional.empty(),
+            Optional.empty(),
+            all.storage());
+    return lastUpTo(mass.revision(), new Query(groups, Grouping.INCIDENTS)).map(Run::deletion);
+  }
+
+  private record Run(Deletion deletion, boolean hasWrites) {}
+
+  private Optional<Run> lastUpTo(long last, Query query) throws IOException, InterruptedException {
     return searchBack(
-        scope,
+        query,
         last,
         (window, isWhole) -> {
-          DeletionWindow.Cursor deletions = window.backwards(window.bursts(), loss);
-          Optional<DeletionSummary> found = deletions.previous();
+          Optional<DeletionSummary> found = window.backwards(window.bursts()).previous();
           return found.isPresent() && (isWhole || window.isFarFromStart(found.get()))
-              ? Optional.of(window.describe(found.get(), deletions.previous()))
+              ? Optional.of(new Run(window.describe(found.get()), found.get().hasWrites()))
               : Optional.empty();
         });
+  }
+
+  /** Whether the first keys of a deletion all exist again at a revision. */
+  boolean isUndoneAt(Deletion deletion, long revision) throws IOException {
+    BackupState state = backup.contents().at(revision);
+    for (ByteString key : deletion.sample()) {
+      if (!state.has(key)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
    * Lists deletions among the newest revisions, the newest first: the latest ones, and as many of
    * the largest. Each concerns one namespace, one type, or one top-level folder of other keys.
-   * Those that were undone are left out.
+   * Those that were undone are left out, and so are those before a damaged object.
    *
    * @param prefix only keys with this prefix count
    * @param revisions how far to look back
@@ -296,8 +388,9 @@ public final class DeletionFinder {
             Optional.of(row -> row.getLease() == 0),
             storage);
     long last = index.newestRevision();
-    try (DeletionWindow window = new DeletionWindow(backup, scope, tracksByGroup(storage))) {
-      window.read(capturedUpTo(Math.max(earliest(last), last - revisions)), last);
+    Query query = new Query(scope, tracksByGroup(storage), Grouping.STEPS);
+    long after = capturedUpTo(Math.max(earliest(last), last - revisions));
+    try (DeletionWindow window = read(query, after, last, last)) {
       Set<Deletion> found = new LinkedHashSet<>();
       collect(window, Comparator.comparingLong(Burst::last), (most + 1) / 2, found);
       collect(window, Comparator.comparingLong(Burst::deletions), most, found);
@@ -310,13 +403,13 @@ public final class DeletionFinder {
       throws IOException {
     List<Burst> bursts = new ArrayList<>(window.bursts());
     bursts.sort(order.thenComparingLong(Burst::last));
-    DeletionWindow.Cursor deletions = window.backwards(bursts, Loss.DELETED_KEYS);
+    DeletionWindow.Cursor deletions = window.backwards(bursts);
     int checked = 0;
     for (Optional<DeletionSummary> next = deletions.previous();
         next.isPresent() && found.size() < most && checked < 2 * most;
         next = deletions.previous()) {
-      if (next.get().leftKeysMissing()) {
-        Deletion deletion = window.describe(next.get(), Optional.empty());
+      if (next.get().missing() > 0) {
+        Deletion deletion = window.describe(next.get());
         checked++;
         if (!found.contains(deletion)
             && (deletion.objects().isPresent() || window.isWanted(next.get()))) {

@@ -1,22 +1,27 @@
 package io.lodestone.repository.deletions;
 
+import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
+import io.lodestone.repository.deletions.DeletionFinder.Start;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Lists the mass deletions of a lineage. It applies the alarm's rule to the log, and asks the
@@ -26,6 +31,10 @@ import java.util.stream.Stream;
 public final class DeletionHistory {
   private static final int MOST_LISTED = 10;
 
+  /** Mass deletions that are this close may be parts of one accident. */
+  private static final Duration SAME_ACCIDENT = Duration.ofMinutes(10);
+
+  private final Lineage lineage;
   private final DeletionReports reports;
   private final DeletionRule rule;
   private final RecoveryPointIndex index;
@@ -36,11 +45,34 @@ public final class DeletionHistory {
 
   private final boolean hasPredecessor;
 
-  /** A mass deletion, and sentences on what is uncertain about its start. */
-  public record Found(DeletionIncident incident, List<String> doubts) {
-    Found annotated(String note) {
-      String text = incident.description() + " (" + note + ")";
-      return new Found(new DeletionIncident(incident.revision(), incident.at(), text), doubts);
+  /**
+   * A mass deletion.
+   *
+   * @param start empty if only an agent's report shows it
+   * @param mayHideLater whether damage may hide a later one
+   */
+  public record Found(DeletionIncident incident, Optional<Start> start, boolean mayHideLater) {
+    /** Sentences on what is uncertain about its start. */
+    public List<String> doubts() {
+      if (start.isEmpty()) {
+        return List.of();
+      }
+      Deletion own = start.get().own();
+      Deletion widest = start.get().widest();
+      List<String> doubts = new ArrayList<>(own.doubts());
+      if (widest.before() < own.before()) {
+        doubts.add(
+            "this includes what was deleted just before, such as "
+                + widest.first().get(0)
+                + "; revision "
+                + own.before()
+                + " leaves that out");
+      }
+      if (widest.capturedLate()) {
+        doubts.add(
+            "the deletion happened before the time that is shown, while the backup was behind");
+      }
+      return doubts;
     }
   }
 
@@ -48,6 +80,7 @@ public final class DeletionHistory {
   private record Search(long after, List<Found> found, long through) {}
 
   public DeletionHistory(Repository repository, Lineage lineage) throws IOException {
+    this.lineage = lineage;
     this.reports = new DeletionReports(repository, lineage);
     this.rule = reports.rule();
     this.index = repository.source(lineage).recoveryPoints();
@@ -67,7 +100,7 @@ public final class DeletionHistory {
     List<Found> reported =
         reports.list().stream()
             .filter(report -> index.findCovering(report.revision()).isPresent())
-            .map(report -> new Found(report, List.of()))
+            .map(report -> new Found(report, Optional.empty(), /* mayHideLater= */ false))
             .toList();
     if (unthinned.isEmpty()) {
       return reported;
@@ -78,9 +111,80 @@ public final class DeletionHistory {
       if (reported.isEmpty()) {
         throw e;
       }
-      return annotateLast(
-          reported, "later ones may be hidden by damage: " + Damage.orRethrow(e).message());
+      DeletionIncident last = reported.get(reported.size() - 1).incident;
+      String text =
+          last.description()
+              + " (later ones may be hidden by damage: "
+              + Damage.orRethrow(e).message()
+              + ")";
+      List<Found> all = new ArrayList<>(reported.subList(0, reported.size() - 1));
+      all.add(
+          new Found(
+              new DeletionIncident(last.revision(), last.at(), text),
+              Optional.empty(),
+              /* mayHideLater= */ true));
+      return all;
     }
+  }
+
+  /**
+   * Fails unless "the last mass deletion" has one reasonable meaning for a whole cluster.
+   *
+   * @param found what {@link #find} has returned, at least one
+   * @throws AmbiguousDeletionException with the revisions that it may mean
+   */
+  public void requireOneMeaning(List<Found> found) throws IOException {
+    Found last = found.get(found.size() - 1);
+    List<Candidate> candidates = new ArrayList<>(candidates(last));
+    // A short-lived namespace raises no alarm, and the person may mean the one that did.
+    Optional<DeletionIncident> alarm = reports.list().stream().reduce((earlier, later) -> later);
+    Instant earliest = last.incident.at();
+    for (Found other : Lists.reverse(found.subList(0, found.size() - 1))) {
+      boolean isNear = other.incident.at().plus(SAME_ACCIDENT).isAfter(earliest);
+      boolean isLastAlarm =
+          alarm.filter(one -> one.revision() == other.incident.revision()).isPresent()
+              && last.start.filter(start -> start.own().objects().isPresent()).isPresent();
+      if ((isNear || isLastAlarm) && !isUndoneBefore(other, last)) {
+        candidates.addAll(candidates(other));
+        earliest = other.incident.at();
+      }
+    }
+    if (last.mayHideLater) {
+      throw new AmbiguousDeletionException(
+          "the log is damaged, so the last mass deletion is not known", candidates);
+    }
+    if (candidates.size() > 1) {
+      throw new AmbiguousDeletionException(
+          "'the last mass deletion' may mean several points of this cluster", candidates);
+    }
+  }
+
+  private boolean isUndoneBefore(Found earlier, Found later) throws IOException {
+    return earlier.start.isPresent()
+        && finder.isUndoneAt(earlier.start.get().own(), later.incident.revision());
+  }
+
+  /** Going back before what was deleted just earlier is a choice if it loses writes. */
+  private List<Candidate> candidates(Found found) {
+    DeletionIncident incident = found.incident;
+    String text =
+        "before "
+            + incident.description()
+            + ", at "
+            + Quantities.timeAndAge(incident.at(), Instant.now());
+    String at = Long.toString(incident.revision());
+    if (found.start.filter(Start::losesWrites).isEmpty()) {
+      return List.of(new Candidate(lineage, at, text));
+    }
+    Start start = found.start.get();
+    return List.of(
+        new Candidate(lineage, Long.toString(start.own().before()), text),
+        new Candidate(
+            lineage,
+            at,
+            "also before the deletion of "
+                + start.widest().first().get(0)
+                + ", and without the writes since"));
   }
 
   /** The history within a successor's first base belongs to its predecessor. */
@@ -106,22 +210,7 @@ public final class DeletionHistory {
             one -> one.incident.revision() < searched || one.incident.revision() >= search.through)
         .forEach(all::add);
     all.sort(Comparator.comparingLong(one -> one.incident.revision()));
-    if (reported.isEmpty() || all.size() < 2) {
-      return all;
-    }
-    // A short-lived namespace raises no alarm, and the person may mean the one that did.
-    DeletionIncident alarm = reported.get(reported.size() - 1).incident;
-    DeletionIncident last = all.get(all.size() - 1).incident;
-    return alarm.revision() < last.revision() && !alarm.description().equals(last.description())
-        ? annotateLast(
-            all, "the last alarm was for the deletion after revision " + alarm.revision())
-        : all;
-  }
-
-  private static List<Found> annotateLast(List<Found> found, String note) {
-    List<Found> annotated = new ArrayList<>(found);
-    annotated.set(found.size() - 1, found.get(found.size() - 1).annotated(note));
-    return annotated;
+    return all;
   }
 
   /** Goes back one base, then twice as many each time, until it has all of a deletion. */
@@ -149,22 +238,15 @@ public final class DeletionHistory {
     long through = 0;
     for (MassDeletion mass :
         noticed.subList(Math.max(0, noticed.size() - MOST_LISTED), noticed.size())) {
-      Optional<Deletion> start = finder.startOf(mass, rule);
+      Optional<Start> start = finder.startOf(mass, rule);
       if (start.isPresent()) {
+        Deletion widest = start.get().widest();
         found.putIfAbsent(
-            start.get().before(), new Found(mass.toIncident(start.get()), doubts(start.get())));
+            widest.before(), new Found(mass.toIncident(widest), start, /* mayHideLater= */ false));
         through = mass.revision();
       }
     }
     return new Search(after, List.copyOf(found.values()), through);
-  }
-
-  private static List<String> doubts(Deletion start) {
-    String late =
-        "the deletion happened before the time that is shown, while the backup was behind";
-    return Stream.concat(
-            start.doubts().stream(), Stream.of(late).filter(any -> start.capturedLate()))
-        .toList();
   }
 
   /** Drops the ranges that a later base at or below {@code revision} makes unnecessary. */

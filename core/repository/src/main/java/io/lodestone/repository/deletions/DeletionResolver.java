@@ -3,12 +3,14 @@ package io.lodestone.repository.deletions;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.Undo;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,19 +26,34 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
     Optional<T> run() throws IOException;
   }
 
-  /** Returns empty if the backup has no deletion of these keys. The caller closes the result. */
+  /**
+   * Returns empty if the backup has no deletion of these keys; fails instead if its revisions are
+   * named. The caller closes the result.
+   *
+   * @throws AmbiguousDeletionException if several deletions may be meant
+   */
   public Optional<StateBeforeDeletion> find(DeletedSelection selection) throws IOException {
     if (selection.deleted().isEmpty()) {
       return Optional.empty();
     }
+    Optional<Undo> undo = selection.choice().undo();
+    List<Lineage> lineages =
+        undo.isPresent()
+            ? List.of(resolver.toRead(RecoveryTarget.of(undo.get())).lineage())
+            : resolver.ancestry();
     try {
-      for (Lineage lineage : resolver.ancestry()) {
+      for (Lineage lineage : lineages) {
         Optional<StateBeforeDeletion> found =
             StateBeforeDeletion.find(repository, lineage, selection, spool);
         if (found.isPresent()) {
           announce(found.get());
           return found;
         }
+      }
+      if (undo.isPresent()) {
+        throw new LodestoneException(
+            "'" + undo.get() + "' means none of the selected keys in lineage " + lineages.get(0),
+            "check the revisions and the lineage; the history of a key shows when it changed");
       }
       return Optional.empty();
     } catch (InterruptedException e) {
@@ -47,6 +64,9 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
 
   private void announce(StateBeforeDeletion state) throws IOException {
     try {
+      if (state.deletions().isEmpty()) {
+        resolver.checkRestorable(repository.source(state.lineage()).at(state.revision()));
+      }
       for (Deletion deletion : state.deletions()) {
         resolver.checkRestorable(repository.source(deletion.lineage()).at(deletion.before()));
         resolver.warn(
@@ -65,20 +85,15 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
   }
 
   /**
-   * Runs a search for the deletion of selected keys. If it finds none or meets damage, warns that
-   * the caller will take the point of the whole cluster, and returns empty.
+   * Runs a search for the deletion of selected keys. If it finds none, warns that the caller will
+   * take the point of the whole cluster, and returns empty.
    */
   public <T> Optional<T> orWholeCluster(Search<T> search) throws IOException {
-    String instead = "; looking for the cluster's last mass deletion instead";
-    try {
-      Optional<T> found = search.run();
-      if (found.isEmpty()) {
-        resolver.warn("the backup has no deletion of what you have selected" + instead);
-      }
-      return found;
-    } catch (LodestoneException e) {
-      resolver.warn(Damage.orRethrow(e).message() + instead);
-      return Optional.empty();
+    Optional<T> found = search.run();
+    if (found.isEmpty()) {
+      resolver.warn(
+          "the backup has no deletion of what you have selected; looking for the cluster's last mass deletion instead");
     }
+    return found;
   }
 }

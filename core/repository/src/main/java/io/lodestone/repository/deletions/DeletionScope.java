@@ -14,13 +14,23 @@ import java.util.function.Predicate;
  * @param range has all the keys
  * @param head the key that stands for all of them, such as that of a namespace
  * @param wanted if present, a deletion counts only if one of its rows passes this
+ * @param withRoutine whether pods and keys with a lease count like other keys
  */
 public record DeletionScope(
     KeyRange range,
     Predicate<ByteString> keys,
     Optional<ByteString> head,
     Optional<Predicate<KeyValue>> wanted,
-    ObjectStorage storage) {
+    ObjectStorage storage,
+    boolean withRoutine) {
+  public DeletionScope(
+      KeyRange range,
+      Predicate<ByteString> keys,
+      Optional<ByteString> head,
+      Optional<Predicate<KeyValue>> wanted,
+      ObjectStorage storage) {
+    this(range, keys, head, wanted, storage, /* withRoutine= */ false);
+  }
 
   public static DeletionScope ofKey(ByteString key) {
     return ofKey(key, ObjectStorage.DEFAULT);
@@ -56,12 +66,21 @@ public record DeletionScope(
     return one.substring(0, length);
   }
 
+  DeletionScope includingRoutine() {
+    return new DeletionScope(range, keys, head, wanted, storage, /* withRoutine= */ true);
+  }
+
+  /** Whether it may have Kubernetes objects, whose deletion begins before their removal. */
+  boolean mayHaveObjects() {
+    return range.start().size() <= 1 || storage.isObject(range.start());
+  }
+
   boolean contains(ByteString key) {
     return range.contains(key) && keys.test(key);
   }
 
   /** Pods and keys with a lease come and go all day. They count only if nothing else is named. */
   boolean countsRoutineDeletions() {
-    return range.isSingle() || storage.isTransient(range.start());
+    return withRoutine || range.isSingle() || storage.isTransient(range.start());
   }
 }

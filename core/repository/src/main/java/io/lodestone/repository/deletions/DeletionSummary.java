@@ -4,45 +4,37 @@ import com.google.protobuf.ByteString;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.deletions.Bursts.Burst;
 import io.lodestone.repository.deletions.Timeline.Event;
-import io.lodestone.repository.deletions.Timeline.Kind;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/**
- * Counts and names the keys of one deletion, and notes the places at which it may also have
- * started. Confined to one thread.
- */
+/** Counts and names the keys of one deletion. Confined to one thread. */
 final class DeletionSummary {
   private static final int MOST_NAMED = 3;
-  private static final int MOST_LATER_STARTS = 2;
-
-  /** A tool rarely waits this long between two deletions. */
-  private static final Duration HESITATION = Duration.ofSeconds(5);
+  private static final int MOST_CREATED = 10_000;
 
   private final Burst burst;
   private final DeletionScope scope;
   private final Timeline timeline;
   private final List<ByteString> first = new ArrayList<>();
   private final List<KeyGroup> owners = new ArrayList<>();
-  private final Deque<Start> laterStarts = new ArrayDeque<>();
+
+  /** The keys that were created meanwhile. */
+  private final Set<ByteString> created = new HashSet<>();
+
   private Optional<KeyGroup> common = Optional.empty();
   private Optional<ByteString> hidden = Optional.empty();
   private ByteString prefix = ByteString.EMPTY;
-  private Start current = new Start(0, 0);
-  private long active;
+  private long began;
+  private long last;
   private long keys;
   private long recreated;
   private long firstRecreation = Long.MAX_VALUE;
   private boolean written;
   private boolean hasHead;
-
-  /** A revision at which deletions begin, and how many keys were deleted before it. */
-  private record Start(long revision, long keysBefore) {}
 
   private DeletionSummary(Burst burst, DeletionScope scope, Timeline timeline) {
     this.burst = burst;
@@ -57,41 +49,24 @@ final class DeletionSummary {
     return summary;
   }
 
-  private void take(Event event) throws IOException {
-    if (event.kind() == Kind.CREATION || event.kind() == Kind.UPDATE) {
-      written = true;
-    } else if (event.kind() == Kind.END && event.other() >= burst.first()) {
-      active = event.revision();
-    } else if (event.kind() == Kind.BEGIN && event.isLastUpTo(burst.last())) {
-      boolean isHead = scope.head().equals(Optional.of(event.key()));
-      if (event.revision() > current.revision) {
-        current = new Start(event.revision(), keys);
-        if (keys > 0 && (written || hasHesitated())) {
-          mayStartHere();
+  private void take(Event event) {
+    switch (event.kind()) {
+      case BEGIN -> {
+        // After the low point, a key that came and went is routine.
+        boolean isRoutine = event.revision() > burst.lowest() && created.contains(event.key());
+        if (event.isLastUpTo(burst.last()) && !isRoutine) {
+          count(event);
         }
-        active = event.revision();
-        written = false;
+        began = began == 0 ? event.revision() : began;
       }
-      if (isHead && current.keysBefore > 0) {
-        mayStartHere();
+      case CREATION -> {
+        written = true;
+        if (created.size() < MOST_CREATED) {
+          created.add(event.key());
+        }
       }
-      hasHead |= isHead;
-      count(event);
-    }
-  }
-
-  private boolean hasHesitated() throws IOException {
-    LogTime now = timeline.timeOf(current.revision);
-    LogTime before = timeline.timeOf(active);
-    return now.isUnobservedSince(before) || now.since(before).compareTo(HESITATION) >= 0;
-  }
-
-  private void mayStartHere() {
-    if (current.revision <= burst.lowest() && !laterStarts.contains(current)) {
-      laterStarts.addLast(current);
-    }
-    if (laterStarts.size() > MOST_LATER_STARTS) {
-      laterStarts.removeFirst();
+      case UPDATE, STATUS -> written = true;
+      case END, LAST_WRITE -> {}
     }
   }
 
@@ -105,6 +80,8 @@ final class DeletionSummary {
     common = keys == 0 || common.equals(group) ? group : Optional.empty();
     prefix = keys == 0 ? key : DeletionScope.commonPrefix(prefix, key);
     keys++;
+    last = event.revision();
+    hasHead |= scope.head().equals(Optional.of(key));
     if (first.size() < MOST_NAMED) {
       first.add(key);
     }
@@ -137,9 +114,19 @@ final class DeletionSummary {
     return hasHead;
   }
 
-  /** Whether any key is still missing at the end of the timeline. */
-  boolean leftKeysMissing() {
-    return recreated < keys;
+  /** The revision in which the deletion of its last key began. */
+  long last() {
+    return Math.max(last, burst.lowest());
+  }
+
+  /** Whether keys of the scope were written while it went on. */
+  boolean hasWrites() {
+    return written;
+  }
+
+  /** How many of its keys are still missing at the end of the timeline. */
+  long missing() {
+    return keys - recreated;
   }
 
   /** Whether most keys were created again, from before this revision on. */
@@ -148,20 +135,11 @@ final class DeletionSummary {
   }
 
   Deletion toDeletion(Lineage lineage) throws IOException {
-    LogTime began = timeline.timeOf(burst.first());
-    boolean unobserved = began.isLate() && !began.hasClusterClock();
+    LogTime start = timeline.timeOf(began);
+    boolean unobserved = start.isLate() && !start.hasClusterClock();
     List<String> names = first.stream().map(scope.storage()::show).toList();
     List<String> doubts = new ArrayList<>();
-    for (Start start : laterStarts) {
-      doubts.add(
-          "the deletion may have begun later: revision "
-              + (start.revision - 1)
-              + " leaves out "
-              + Deletion.list(
-                  names.subList(0, (int) Math.min(names.size(), start.keysBefore)),
-                  start.keysBefore));
-    }
-    if (unobserved && burst.last() > burst.first()) {
+    if (last > began && (unobserved || timeline.timeOf(last).isUnobservedSince(start))) {
       doubts.add(
           "no agent was running, so the backup does not show how far apart these deletions"
               + " were; the first were "
@@ -176,11 +154,12 @@ final class DeletionSummary {
     return new Deletion(
         lineage,
         burst.first() - 1,
-        burst.last(),
-        began.written(),
+        last(),
+        start.written(),
         unobserved,
         keys,
         names,
+        first,
         prefix,
         owners.size() == 1 ? Optional.of(owners.get(0)) : common,
         owners.size() == 1,

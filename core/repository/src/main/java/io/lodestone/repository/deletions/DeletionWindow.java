@@ -5,11 +5,11 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.deletions.Bursts.Burst;
-import io.lodestone.repository.deletions.Bursts.Loss;
+import io.lodestone.repository.deletions.Bursts.Grouping;
 import io.lodestone.repository.deletions.Timeline.Kind;
 import io.lodestone.repository.deletions.TimelineWriter.Tracks;
-import io.lodestone.repository.lookup.KeyOverlay;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.SpillingMap;
@@ -22,7 +22,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /** The deletions of a scope within some revisions of a lineage. Confined to one thread. */
@@ -32,9 +31,14 @@ final class DeletionWindow implements AutoCloseable {
 
   private final Backup backup;
   private final DeletionScope scope;
+  private final Grouping grouping;
   private final Timeline timeline;
   private final TimelineWriter writer;
   private final List<Burst> bursts = new ArrayList<>();
+  private Optional<Damage> damageBefore = Optional.empty();
+  private Optional<LogTime> end = Optional.empty();
+  private long reached;
+  private long lastOpenMark;
 
   /** The lineage to read, and the folder for temporary files. */
   record Backup(
@@ -51,51 +55,130 @@ final class DeletionWindow implements AutoCloseable {
     }
   }
 
-  DeletionWindow(Backup backup, DeletionScope scope, Tracks tracks) {
+  DeletionWindow(Backup backup, DeletionScope scope, Tracks tracks, Grouping grouping) {
     this.backup = backup;
     this.scope = scope;
+    this.grouping = grouping;
     this.timeline = new Timeline(backup.spool);
     this.writer = new TimelineWriter(scope, tracks, timeline, backup.spool);
   }
 
   /** Reads the revisions in {@code (after, last]}. Call it once. */
   void read(long after, long last) throws IOException, InterruptedException {
-    backup.walk(after, last, scope, writer);
-    bursts.addAll(Bursts.of(timeline));
+    reached = after;
+    backup.walk(after, last, scope, new Reading());
   }
 
-  List<Burst> bursts() {
+  private final class Reading implements LogWalk.Visitor {
+    @Override
+    public void row(RevisionRecord row, ByteString key) throws IOException {
+      ObjectStorage storage = scope.storage();
+      if (!row.tombstone()
+          && storage.isOwner(key)
+          && storage
+              .timestamps(row.keyValue())
+              .map(stamps -> stamps.deletedSeconds().isPresent() && !scope.contains(key))
+              .orElse(true)) {
+        lastOpenMark = row.main();
+      }
+      writer.row(row, key);
+    }
+
+    @Override
+    public void complete(LogTime time) throws IOException {
+      reached = time.revision();
+      end = Optional.of(time);
+      writer.complete(time);
+    }
+
+    @Override
+    public void gap(long last, long resumesAt) {
+      writer.gap(last, resumesAt);
+    }
+  }
+
+  /** The last revision that was read completely, also if the reading has failed. */
+  long reached() {
+    return reached;
+  }
+
+  /** Records why this window begins later than it was meant to. */
+  void beginsAfter(Damage damage) {
+    damageBefore = Optional.of(damage);
+  }
+
+  Optional<Damage> damageBefore() {
+    return damageBefore;
+  }
+
+  /** Whether no revision after this window can belong to a burst. */
+  boolean hasEnded(Burst burst) throws IOException {
+    return end.orElseThrow().since(timeline.timeOf(burst.last())).compareTo(NEARBY) >= 0;
+  }
+
+  /**
+   * Whether only later revisions can show what an update of a namespace or CRD, from this revision
+   * on, has deleted: it is encrypted, or the scope has only the objects that go later.
+   */
+  boolean hasOpenMarkFrom(long revision) {
+    return lastOpenMark >= revision;
+  }
+
+  List<Burst> bursts() throws IOException {
+    if (bursts.isEmpty()) {
+      bursts.addAll(burstsFrom(0));
+    }
     return bursts;
+  }
+
+  /** Groups the deletions that begin in this revision or later. */
+  List<Burst> burstsFrom(long revision) throws IOException {
+    return Bursts.of(timeline, scope.storage(), grouping, revision);
   }
 
   /** Goes through the deletions of some bursts, from the last to the first. */
   final class Cursor {
     private final Deque<Burst> left;
-    private final Loss loss;
 
-    Cursor(List<Burst> chosen, Loss loss) {
+    Cursor(List<Burst> chosen) {
       this.left = new ArrayDeque<>(chosen);
-      this.loss = loss;
     }
 
     Optional<DeletionSummary> previous() throws IOException {
       if (left.isEmpty()) {
         return Optional.empty();
       }
-      List<Burst> parts = Bursts.split(left.removeLast(), timeline, loss);
+      List<Burst> parts = Bursts.split(left.removeLast(), timeline, grouping);
       parts.stream().skip(1).forEach(left::addLast);
-      return Optional.of(DeletionSummary.of(parts.get(0), scope, timeline));
+      return Optional.of(summarize(parts.get(0)));
     }
   }
 
-  Cursor backwards(List<Burst> chosen, Loss loss) {
-    return new Cursor(chosen, loss);
+  Cursor backwards(List<Burst> chosen) {
+    return new Cursor(chosen);
+  }
+
+  DeletionSummary summarize(Burst burst) throws IOException {
+    return DeletionSummary.of(burst, scope, timeline);
+  }
+
+  /** Visits the beginning of each key's deletion in a burst. */
+  void visitDeletions(Burst burst, Timeline.EventVisitor visitor) throws IOException {
+    timeline.visit(
+        burst.track(),
+        burst.first(),
+        burst.last(),
+        event -> {
+          if (event.kind() == Kind.BEGIN) {
+            visitor.event(event);
+          }
+        });
   }
 
   /** Whether the revisions before this window cannot change what it says of a deletion. */
   boolean isFarFromStart(DeletionSummary deletion) throws IOException {
     long began =
-        bursts.stream()
+        bursts().stream()
             .filter(burst -> burst.first() <= deletion.burst().first())
             .mapToLong(Burst::first)
             .max()
@@ -118,7 +201,9 @@ final class DeletionWindow implements AutoCloseable {
     }
     AtomicBoolean found = new AtomicBoolean();
     if (deletion.keys() > deletion.sample().size()) {
-      try (SpillingMap deleted = deletedKeys(deletion.burst())) {
+      try (SpillingMap deleted = new SpillingMap(backup.spool, Timeline.MEMORY_BYTES)) {
+        visitDeletions(
+            deletion.burst(), event -> deleted.put(event.key(), Longs.encode(event.revision())));
         before.rows(
             scope.range(),
             row -> {
@@ -131,94 +216,23 @@ final class DeletionWindow implements AutoCloseable {
     return found.get();
   }
 
-  /** Describes a deletion, with the one before it if that may be its beginning. */
-  Deletion describe(DeletionSummary summary, Optional<DeletionSummary> previous)
-      throws IOException {
+  Deletion describe(DeletionSummary summary) throws IOException {
     Deletion deletion = summary.toDeletion(backup.lineage);
-    List<String> doubts = new ArrayList<>();
-    if (previous.isPresent()
-        && previous.get().leftKeysMissing()
-        && isNear(previous.get(), summary)) {
-      Deletion earlier = previous.get().toDeletion(backup.lineage);
-      doubts.add(
-          "the deletion may have begun earlier: revision "
-              + earlier.before()
-              + " also has "
-              + Deletion.list(earlier.first(), earlier.keys()));
-    }
-    doubts.addAll(deletion.doubts());
-    writer
-        .gapAfter(deletion.before())
-        .ifPresent(
-            resumed ->
-                doubts.add(
+    return deletion.withDoubts(
+        writer.gapAfter(deletion.before()).stream()
+            .map(
+                resumed ->
                     "the backup lacks the revisions between "
                         + deletion.before()
                         + " and "
                         + resumed
-                        + ", so it cannot tell this deletion from other changes in them"));
-    return deletion.withDoubts(doubts);
+                        + ", so it cannot tell this deletion from other changes in them")
+            .toList());
   }
 
-  private boolean isNear(DeletionSummary earlier, DeletionSummary later) throws IOException {
+  boolean isNear(DeletionSummary earlier, DeletionSummary later) throws IOException {
     LogTime ended = timeline.timeOf(earlier.burst().last());
     return timeline.timeOf(later.burst().first()).since(ended).compareTo(NEARBY) < 0;
-  }
-
-  /** Maps each deleted key to the revision at which its last state ends, and its deletion's. */
-  private SpillingMap deletedKeys(Burst burst) throws IOException {
-    SpillingMap keys = new SpillingMap(backup.spool, Timeline.MEMORY_BYTES);
-    try {
-      timeline.visit(
-          burst.track(),
-          burst.first(),
-          burst.last(),
-          event -> {
-            if (event.kind() == Kind.BEGIN) {
-              keys.put(event.key(), Longs.encode(event.other(), event.revision()));
-            }
-          });
-      return keys;
-    } catch (IOException | RuntimeException e) {
-      keys.close();
-      throw e;
-    }
-  }
-
-  /**
-   * Adds the last state of each key that changed while the deletion was under way, before its own
-   * began. With a namespace, that includes its pods and whatever it has not lost yet.
-   */
-  void addChangesDuring(Burst burst, KeyOverlay overlay) throws IOException, InterruptedException {
-    AtomicLong end = new AtomicLong();
-    timeline.visit(
-        burst.track(),
-        burst.first(),
-        burst.last(),
-        event -> end.accumulateAndGet(event.kind() == Kind.BEGIN ? event.other() : 0, Math::max));
-    if (end.get() <= burst.first()) {
-      return;
-    }
-    try (SpillingMap deleted = deletedKeys(burst)) {
-      Optional<ByteString> head =
-          scope.head().isEmpty() ? Optional.empty() : deleted.get(scope.head().get());
-      backup.walk(
-          burst.first() - 1,
-          end.get() - 1,
-          scope,
-          (row, key) -> {
-            if (!row.tombstone() && scope.contains(key)) {
-              Optional<ByteString> own = deleted.get(key);
-              boolean isOld = row.keyValue().getCreateRevision() < burst.first();
-              if (own.or(() -> head.filter(any -> isOld))
-                  .filter(ends -> row.main() < Longs.get(ends, 0))
-                  .filter(ends -> isOld || Longs.get(ends, 1) <= burst.lowest())
-                  .isPresent()) {
-                overlay.put(row.keyValue());
-              }
-            }
-          });
-    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.ShellWords;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Undo;
 import java.util.Optional;
 import java.util.Set;
 
@@ -44,6 +45,10 @@ public record MassDeletion(
   MassDeletion with(Set<KeyGroup> others) {
     return new MassDeletion(
         group, Sets.union(together, others), firstRemoval, revision, keys, of, prefix);
+  }
+
+  MassDeletion alone() {
+    return new MassDeletion(group, Set.of(group), firstRemoval, revision, keys, of, prefix);
   }
 
   MassDeletion grownTo(DeclineTracker.Decline decline) {
@@ -86,9 +91,8 @@ public record MassDeletion(
    *
    * @param start empty if the backup does not have the deletion yet
    */
-  public String command(String cluster, Lineage lineage, Optional<Deletion> start) {
-    String at =
-        start.map(known -> Long.toString(known.before())).orElse("'before the last mass deletion'");
+  public String command(String cluster, Lineage lineage, Optional<DeletionFinder.Start> start) {
+    String at = ShellWords.quote(start.map(this::point).orElse("before the last mass deletion"));
     String point =
         " --cluster " + ShellWords.quote(cluster) + " --lineage " + lineage + " --at " + at;
     String name = KeyText.of(group.name());
@@ -111,5 +115,12 @@ public record MassDeletion(
       case NAMESPACE ->
           "lodestone restore objects " + ShellWords.quote("ns/" + name) + " --all" + source;
     };
+  }
+
+  /** The deletion may still go on, so an undo names only its start. */
+  private String point(DeletionFinder.Start start) {
+    return group.kind() == KeyGroup.Kind.ALL
+        ? Long.toString(start.widest().before())
+        : Undo.ofDeletionFrom(start.named()).toString();
   }
 }

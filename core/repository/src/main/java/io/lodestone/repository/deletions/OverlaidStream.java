@@ -17,14 +17,16 @@ import java.util.Optional;
  */
 final class OverlaidStream implements RevisionStream {
   private final RevisionStream stream;
+  private final UndoKeys keys;
   private final KeyOverlay overlay;
   private Optional<KeyOverlay.Cursor> later = Optional.empty();
   private Instant at = Instant.EPOCH;
   private long incomplete;
 
-  OverlaidStream(RevisionStream stream, KeyOverlay overlay) {
+  OverlaidStream(RevisionStream stream, UndoKeys keys) {
     this.stream = stream;
-    this.overlay = overlay;
+    this.keys = keys;
+    this.overlay = keys.lastValues();
   }
 
   @Override
@@ -55,7 +57,7 @@ final class OverlaidStream implements RevisionStream {
 
   @Override
   public void close() throws IOException {
-    try (overlay) {
+    try (keys) {
       stream.close();
     }
   }

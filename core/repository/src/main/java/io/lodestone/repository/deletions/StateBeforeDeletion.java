@@ -6,9 +6,11 @@ import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.Undo;
 import io.lodestone.repository.lookup.KeyOverlay;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.spill.EntryCursor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,28 +20,40 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Selected keys, each in its last state before its own deletion. That is the state at the revision
- * before the first of them, with later versions of the keys that changed after it. Get one from a
- * {@link DeletionResolver}. Confined to one thread.
+ * The set of keys that an undo brings back, each in its last state before its own deletion or
+ * change. Get one from a {@link DeletionResolver}. Spills to disk. Confined to one thread.
  */
 public final class StateBeforeDeletion implements AutoCloseable {
+  private final Lineage lineage;
   private final BackupContents contents;
+  private final UndoKeys keys;
   private final KeyOverlay overlay;
+  private final DeletedSelection selection;
   private final List<Deletion> deletions = new ArrayList<>();
+  private long revision;
 
-  private StateBeforeDeletion(BackupContents contents, Path spool) {
+  private StateBeforeDeletion(
+      Lineage lineage, BackupContents contents, DeletedSelection selection, Path spool) {
+    this.lineage = lineage;
     this.contents = contents;
-    this.overlay = new KeyOverlay(spool);
+    this.selection = selection;
+    this.keys = new UndoKeys(spool);
+    this.overlay = keys.lastValues();
   }
 
   /** Returns empty if the lineage has no deletion of any of the keys. */
   static Optional<StateBeforeDeletion> find(
       Repository repository, Lineage lineage, DeletedSelection selection, Path spool)
       throws IOException, InterruptedException {
-    StateBeforeDeletion state = new StateBeforeDeletion(repository.contents(lineage, spool), spool);
+    StateBeforeDeletion state =
+        new StateBeforeDeletion(lineage, repository.contents(lineage, spool), selection, spool);
+    Optional<Undo> changes =
+        selection.choice().undo().filter(undo -> undo.kind() == Undo.Kind.CHANGE);
     boolean found = false;
     try {
-      found = state.search(new DeletionFinder(repository, lineage, spool), selection);
+      DeletionFinder finder = new DeletionFinder(repository, lineage, spool);
+      found =
+          changes.isPresent() ? state.searchChanges(finder, changes.get()) : state.search(finder);
       return found ? Optional.of(state) : Optional.empty();
     } finally {
       if (!found) {
@@ -48,12 +62,21 @@ public final class StateBeforeDeletion implements AutoCloseable {
     }
   }
 
-  private boolean search(DeletionFinder finder, DeletedSelection selection)
+  private boolean searchChanges(DeletionFinder finder, Undo undo)
       throws IOException, InterruptedException {
+    revision = undo.first() - 1;
+    boolean found = false;
+    for (DeletionScope scope : selection.deleted()) {
+      found |= finder.findChanges(scope, undo, keys);
+    }
+    return found;
+  }
+
+  private boolean search(DeletionFinder finder) throws IOException, InterruptedException {
     IdentityHashMap<DeletionScope, Long> points = new IdentityHashMap<>();
     List<DeletionScope> done = new ArrayList<>();
     for (DeletionScope scope : selection.deleted()) {
-      Optional<Deletion> found = finder.find(without(done, scope), selection.choice(), overlay);
+      Optional<Deletion> found = finder.find(without(done, scope), selection.choice(), keys);
       if (found.isPresent()) {
         deletions.add(found.get());
         points.put(scope, found.get().before());
@@ -64,6 +87,7 @@ public final class StateBeforeDeletion implements AutoCloseable {
       return false;
     }
     deletions.sort(Comparator.comparingLong(Deletion::before));
+    revision = deletions.get(0).before();
     for (DeletionScope scope : selection.present()) {
       points.put(scope, Math.min(selection.choice().upTo(), contents.newestRevision()));
     }
@@ -121,15 +145,34 @@ public final class StateBeforeDeletion implements AutoCloseable {
   }
 
   public Lineage lineage() {
-    return deletions.get(0).lineage();
+    return lineage;
   }
 
   /** The revision before the first deletion. */
   public long revision() {
-    return deletions.get(0).before();
+    return revision;
   }
 
-  /** One for each scope that was deleted, the oldest first. */
+  /** Whether a key is in the set, or is among those that are wanted in their newest state. */
+  public boolean contains(ByteString key) throws IOException {
+    return selection.present().stream().anyMatch(scope -> scope.contains(key))
+        || (selection.deleted().stream().anyMatch(scope -> scope.contains(key))
+            && keys.contains(key));
+  }
+
+  /** For an undo of changes, whether a cluster's row is still the one that they wrote. */
+  public boolean wrote(KeyValue row) throws IOException {
+    return keys.wrote(row);
+  }
+
+  /**
+   * For an undo of changes, the keys that they touched, in order. Only the cursor's keys matter.
+   */
+  public EntryCursor changedKeys() {
+    return keys.keys();
+  }
+
+  /** One for each scope that was deleted, the oldest first. None for an undo of changes. */
   public List<Deletion> deletions() {
     return List.copyOf(deletions);
   }
@@ -138,7 +181,7 @@ public final class StateBeforeDeletion implements AutoCloseable {
     return contents;
   }
 
-  /** The keys, to get and to list. Valid until this is closed. */
+  /** The set, amid the other keys as they were at {@link #revision}. Valid until this is closed. */
   public BackupState state() throws IOException {
     return contents.at(revision()).with(overlay);
   }
@@ -148,11 +191,11 @@ public final class StateBeforeDeletion implements AutoCloseable {
    * for a reader of the selected keys. Closing it also closes the stream and this.
    */
   public RevisionStream applyTo(RevisionStream stream) {
-    return new OverlaidStream(stream, overlay);
+    return new OverlaidStream(stream, keys);
   }
 
   @Override
   public void close() throws IOException {
-    overlay.close();
+    keys.close();
   }
 }

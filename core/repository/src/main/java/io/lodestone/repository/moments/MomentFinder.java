@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Finds the moments that matter in a lineage and its predecessors. Confined to one thread. */
 public final class MomentFinder {
@@ -39,7 +40,7 @@ public final class MomentFinder {
   /** The newest point, then the others, the latest first. */
   public List<RecoveryMoment> all() throws IOException, InterruptedException {
     List<RecoveryMoment> moments = new ArrayList<>(losses());
-    moments.addAll(massDeletions().moments());
+    moments.addAll(massDeletions());
     for (Lineage lineage : ancestry()) {
       Map<Long, DeletionIncident> reported = new DeletionReports(repository, lineage).byRevision();
       for (Mark mark : repository.marks(lineage)) {
@@ -90,19 +91,36 @@ public final class MomentFinder {
         .map(tail -> new RecoveryMoment(kind, lineage, tail.revision(), tail.at(), text));
   }
 
-  /** The last mass deletion and some before it, oldest first, and what is uncertain in the last. */
-  public record MassDeletions(List<RecoveryMoment> moments, List<String> doubts) {}
-
-  public MassDeletions massDeletions() throws IOException, InterruptedException {
+  /** The last mass deletion and some before it, oldest first. */
+  private List<RecoveryMoment> massDeletions() throws IOException, InterruptedException {
     for (Lineage lineage : ancestry()) {
       List<DeletionHistory.Found> found = new DeletionHistory(repository, lineage).find(0);
       if (!found.isEmpty()) {
-        return new MassDeletions(
-            found.stream().map(one -> moment(lineage, one.incident())).toList(),
-            found.get(found.size() - 1).doubts());
+        return found.stream().map(one -> moment(lineage, one.incident())).toList();
       }
     }
-    return new MassDeletions(List.of(), List.of());
+    return List.of();
+  }
+
+  /**
+   * Returns the point before the last mass deletion. Fails with the candidates if that may mean
+   * several.
+   *
+   * @param doubts receives what the backup does not show of its start
+   */
+  public Optional<RecoveryMoment> lastMassDeletion(Consumer<String> doubts)
+      throws IOException, InterruptedException {
+    for (Lineage lineage : ancestry()) {
+      DeletionHistory history = new DeletionHistory(repository, lineage);
+      List<DeletionHistory.Found> found = history.find(0);
+      if (!found.isEmpty()) {
+        history.requireOneMeaning(found);
+        DeletionHistory.Found last = found.get(found.size() - 1);
+        last.doubts().forEach(doubts);
+        return Optional.of(moment(lineage, last.incident()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** A mark may be set long after its revision. Its own time stands in if the log is damaged. */

@@ -1,22 +1,32 @@
 package io.lodestone.repository.deletions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.Undo;
 import io.lodestone.revisions.StreamItem.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,12 +89,12 @@ final class DeletionFinderTest {
     assertThat(found.doubts())
         .singleElement()
         .asString()
-        .contains("begun earlier", "configmaps/shop/0");
+        .contains("shortly before", "configmaps/shop/0");
     assertThat(wholeCluster()).isEqualTo(before);
   }
 
   @Test
-  void includesPruneBeforeNamespaceAndNamesLaterStart() throws Exception {
+  void keepsPruneApartFromNamespaceExceptForWholeCluster() throws Exception {
     createShop(5);
     log.putObject("/registry/clusterroles/shop-reader", false);
     log.pass(200);
@@ -96,14 +106,16 @@ final class DeletionFinderTest {
     long unmarked = log.revision();
     deleteShop(2, 5);
 
-    Deletion found = find(NAMESPACE).deletion;
-
-    assertThat(found.before()).isEqualTo(before);
-    assertThat(found.doubts())
+    assertThat(candidates(() -> find(NAMESPACE)))
         .containsExactly(
-            "the deletion may have begun later: revision "
-                + unmarked
-                + " leaves out configmaps/shop/0, configmaps/shop/1");
+            "before deletion " + (unmarked + 1),
+            "before deletion " + (before + 1) + "-" + unmarked,
+            "before deletion " + (before + 1) + "-" + (unmarked + 1));
+    assertThat(find(NAMESPACE, DeletionChoice.after(unmarked)).keys)
+        .hasSize(5)
+        .doesNotContainKeys(SETTINGS + 0, SETTINGS + 1);
+    assertThat(find(NAMESPACE, DeletionChoice.after(before)).keys)
+        .containsOnlyKeys(SETTINGS + 0, SETTINGS + 1);
     assertThat(wholeCluster()).isEqualTo(before - 1);
   }
 
@@ -201,7 +213,7 @@ final class DeletionFinderTest {
     assertThat(found.deletion.doubts())
         .singleElement()
         .asString()
-        .contains("leaves out /routes/0, /routes/1");
+        .contains("no agent was running", "/routes/0, /routes/1");
   }
 
   @Test
@@ -249,7 +261,7 @@ final class DeletionFinderTest {
     Deletion large = find(ROUTES, DeletionChoice.LAST_LARGE).deletion;
 
     assertThat(large.before()).isEqualTo(mass);
-    assertThat(large.doubts()).singleElement().asString().contains("came later", "/routes/29");
+    assertThat(large.doubts()).singleElement().asString().contains("deleted later", "/routes/29");
     assertThat(find(ROUTES).deletion.before()).isEqualTo(small);
     assertThat(find(ROUTES, DeletionChoice.after(mass)).deletion.before()).isEqualTo(mass);
     assertThat(find(ROUTES, DeletionChoice.LAST.upTo(small)).deletion.before()).isEqualTo(mass);
@@ -372,6 +384,129 @@ final class DeletionFinderTest {
             "secrets/billing/key", "3 keys below /routes/", "namespace shop, 6 objects");
   }
 
+  @Test
+  void listsDeletionsOfComparableSizeInsteadOfChoosing() throws Exception {
+    putAll("/routes/", 50);
+    long first = log.revision() + 1;
+    deleteAll("/routes/", 0, 25);
+    log.pass(6);
+    deleteAll("/routes/", 25, 35);
+    log.pass(6);
+    log.put("/routes/40", "a good change");
+    log.delete("/routes/41");
+    Undo mistake = Undo.ofDeletions(first + 25, first + 34);
+
+    for (DeletionChoice vague :
+        List.of(DeletionChoice.LAST, DeletionChoice.LAST_LARGE, DeletionChoice.UNNAMED)) {
+      assertThat(candidates(() -> find(ROUTES, vague)))
+          .contains(mistake.toString(), Undo.ofDeletions(first, first + 24).toString());
+    }
+    assertThat(recent())
+        .containsExactly("/routes/41", "10 keys below /routes/", "25 keys below /routes/");
+    assertThat(find(ROUTES, DeletionChoice.of(mistake)).keys)
+        .hasSize(10)
+        .containsKeys("/routes/25", "/routes/34");
+  }
+
+  @Test
+  void takesWholeLoopForUndoThatNamesOnlyItsStart() throws Exception {
+    putAll("/routes/", 50);
+    long before = log.revision();
+    deleteAll("/routes/", 0, 20);
+    log.pass(8);
+    deleteAll("/routes/", 20, 40);
+    log.pass(60);
+    deleteAll("/routes/", 40, 50);
+
+    assertThat(find(ROUTES, DeletionChoice.after(before)).keys).hasSize(40);
+  }
+
+  @Test
+  void takesObjectsOfNamespaceThatHasLostNoneYet() throws Exception {
+    createShop(2);
+    log.putObject("/registry/pods/shop/slow", false);
+    log.putObject(SHOP, true);
+    Undo undo = Undo.ofDeletions(log.revision(), log.revision());
+    Map<String, String> atOnce = find(NAMESPACE, DeletionChoice.of(undo)).keys;
+    log.delete("/registry/pods/shop/slow");
+    deleteShop(0, 2);
+
+    assertThat(atOnce).hasSize(5).isEqualTo(find(NAMESPACE, DeletionChoice.of(undo)).keys);
+    assertThat(atOnce.values()).noneMatch(value -> value.contains("deletionTimestamp"));
+  }
+
+  @Test
+  void takesObjectThatWentWithItsNamespace() throws Exception {
+    createShop(2);
+    deleteShop(0, 2);
+
+    assertThat(find(DeletionScope.ofKey(bytes(SETTINGS + 1))).keys).containsOnlyKeys(SETTINGS + 1);
+  }
+
+  @Test
+  void listsRevisionsOfWholeClusterUnlessEarlierDeletionWasUndone() throws Exception {
+    putAll("/routes/", 30);
+    putAll("/users/", 30);
+    long routes = log.revision();
+    deleteAll("/routes/", 0, 30);
+    log.pass(60);
+    long users = log.revision();
+    deleteAll("/users/", 0, 30);
+    log.pass(60);
+
+    assertThat(candidates(this::wholeCluster)).containsExactly("" + users, "" + routes);
+
+    putAll("/routes/", 30);
+    putAll("/users/", 30);
+    log.pass(60);
+    long again = log.revision();
+    deleteAll("/users/", 0, 30);
+    assertThat(wholeCluster()).isEqualTo(again);
+  }
+
+  @Test
+  void findsDeletionAfterDamagedObject() throws Exception {
+    putAll("/routes/", 30);
+    log.catchUp();
+    List<Path> known = files();
+    for (int i = 0; i < 50; i++) {
+      log.put("/old/" + i, UUID.randomUUID().toString());
+    }
+    log.catchUp();
+    Path object =
+        files().stream()
+            .filter(file -> !known.contains(file))
+            .max(Comparator.comparingLong(file -> file.toFile().length()))
+            .orElseThrow();
+    log.put("/old/after", "");
+    log.catchUp();
+    log.base(Reason.REQUESTED);
+    byte[] bytes = Files.readAllBytes(object);
+    bytes[bytes.length / 2] ^= 1;
+    Files.delete(object);
+    Files.write(object, bytes);
+
+    assertThatThrownBy(() -> find(ROUTES)).isInstanceOf(CorruptDataException.class);
+
+    long before = log.revision();
+    deleteAll("/routes/", 0, 30);
+    assertThat(find(ROUTES).keys).hasSize(30);
+    assertThat(recent()).containsExactly("30 keys below /routes/");
+    assertThat(wholeCluster()).isEqualTo(before);
+  }
+
+  private List<Path> files() throws IOException {
+    try (Stream<Path> all = Files.walk(folder.resolve("repository"))) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private static List<String> candidates(ThrowingCallable search) {
+    return catchThrowableOfType(AmbiguousDeletionException.class, search).candidates().stream()
+        .map(AmbiguousDeletionException.Candidate::at)
+        .toList();
+  }
+
   private void createShop(int settings) throws Exception {
     log.putObject(SHOP, false);
     log.putObject("/registry/deployments/shop/web", false);
@@ -427,7 +562,11 @@ final class DeletionFinderTest {
           .state()
           .rows(
               scope.range(),
-              row -> keys.put(row.key().toStringUtf8(), row.keyValue().getValue().toStringUtf8()));
+              row -> {
+                if (state.contains(row.key())) {
+                  keys.put(row.key().toStringUtf8(), row.keyValue().getValue().toStringUtf8());
+                }
+              });
       return new Answer(state.deletions().get(0), keys);
     }
   }
