@@ -73,7 +73,7 @@ store:
   loginSecret: "" # root's username and password, once you have switched authentication on
   backup: # beside "enabled", any field of an EtcdBackup's spec
     enabled: true
-    repository: {address: "", credentialsSecret: ""}
+    repository: {address: "", credentialsSecret: ""} # a new one needs keysetSecret too, or accept: [lost-encryption] beside it
     keep: any point for 48 h, daily for 30 d
     schedules: {expire: "0 0 4 * * ?", drill: "0 0 6 * * ?"}
   resources:

@@ -9,6 +9,7 @@ defaults:
     address: s3://backups/etcd?region=eu-central-1
     access-key-file: /etc/lodestone/s3-access-key
     secret-key-file: /etc/lodestone/s3-secret-key
+    keyset: /etc/lodestone/keyset.json  # from 'lodestone backup keygen'; keep a copy elsewhere
   source:
     cacert: /etc/lodestone/etcd-ca.pem
     user: root

@@ -1,7 +1,8 @@
 # The backup agent beside the etcd of a cluster that kubeadm has set up: one on each control plane, of which one writes. Before you apply this:
 #   - build the image (docs/guides/install.md), and put its name below;
-#   - put the address of your repository below, and its credentials into a secret:
-#     kubectl create secret generic lodestone-agent --namespace kube-system --from-literal AWS_ACCESS_KEY_ID=... --from-literal AWS_SECRET_ACCESS_KEY=...
+#   - make a keyset with 'lodestone backup keygen --file keyset.json', and keep a copy outside of the cluster;
+#   - put the address of your repository below, and its credentials and the keyset into a secret:
+#     kubectl create secret generic lodestone-agent --namespace kube-system --from-literal AWS_ACCESS_KEY_ID=... --from-literal AWS_SECRET_ACCESS_KEY=... --from-file KEYSET=keyset.json
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -18,7 +19,9 @@ data:
           cacert: /pki/ca.crt
           cert: /pki/healthcheck-client.crt
           key: /pki/healthcheck-client.key
-        repository: s3://backups/kubernetes?region=eu-central-1
+        repository:
+          address: s3://backups/kubernetes?region=eu-central-1
+          keyset: env:KEYSET
         keep: any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year
         schedules:
           base: 0 30 2 * * ?

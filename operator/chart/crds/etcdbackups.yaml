@@ -58,6 +58,12 @@ spec:
             description: The fields and values match those of a cluster's section
               in agent.yaml, in camel case.
             properties:
+              accept:
+                description: The harms to accept. lost-encryption allows a new repository
+                  without a keysetSecret.
+                items:
+                  type: string
+                type: array
               baseUploadRate:
                 description: The upload limit per second for bases alone, for example
                   5 MiB.

@@ -2,7 +2,14 @@ package io.lodestone.backup;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Outcome;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.backup.files.InstallationRecorder;
@@ -17,16 +24,19 @@ import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.repository.EncryptionRule;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.WriterSilence;
-import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keysets;
-import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.restore.archive.BackupDestination;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
@@ -63,9 +73,11 @@ import org.jspecify.annotations.NullMarked;
  * #run} or {@link #start} once. Any thread may call {@link #stop} and the {@code request} methods.
  */
 @NullMarked
-public final class Backup {
+public final class Backup implements Operation<Plan, BackupReport> {
   private final Access access;
   private Optional<String> keyset = Optional.empty();
+  private boolean plain;
+  private boolean asksWriter;
   private Optional<ByteString> prefix = Optional.empty();
   private StopCondition stopCondition = StopCondition.FOLLOW;
   private FlushPolicy flush = FlushPolicy.DEFAULT;
@@ -90,11 +102,12 @@ public final class Backup {
 
   private volatile Optional<BackupAgent> agent = Optional.empty();
   private volatile boolean stopped;
+  private volatile Optional<Thread> awaitingWriter = Optional.empty();
 
   /** How a backup reaches its cluster and its repository. */
   private sealed interface Access {}
 
-  private record ByAddress(ClientOptions cluster, String repository) implements Access {}
+  private record ByAddress(ClientOptions cluster, BackupDestination repository) implements Access {}
 
   private record AlreadyOpen(EtcdConnection cluster, Repository repository) implements Access {}
 
@@ -115,9 +128,15 @@ public final class Backup {
    * Describes a backup that opens and closes its own connections.
    *
    * @param repository {@code file:/path}, {@code s3://bucket/prefix} or {@code
-   *     minio://host:port/bucket/prefix}; the run creates the repository if there is none
+   *     minio://host:port/bucket/prefix}; the run creates the repository if there is none. In a
+   *     bucket, that needs {@link #keyset} or {@link #withoutEncryption}
    */
   public static Backup of(ClientOptions cluster, String repository) {
+    return of(cluster, RepositoryOrSnapshot.at(repository).toWrite(EncryptionRule.BUCKETS));
+  }
+
+  /** The same with a repository whose credentials and keys the caller has chosen. */
+  public static Backup of(ClientOptions cluster, BackupDestination repository) {
     return new Backup(new ByAddress(cluster, repository));
   }
 
@@ -127,7 +146,7 @@ public final class Backup {
   }
 
   /**
-   * Encrypts the backup. Without this it is not encrypted, whatever the environment says.
+   * Encrypts the backup. No keyset is taken from the environment.
    *
    * @param address the path of a keyset in Tink's JSON, or {@code env:NAME} for a variable that
    *     holds one
@@ -138,6 +157,13 @@ public final class Backup {
       throw new IllegalStateException("an open repository keeps the keyset it was opened with");
     }
     keyset = Optional.of(address);
+    return this;
+  }
+
+  /** Accepts that a new repository is not encrypted. Without this, one in a bucket is refused. */
+  @CanIgnoreReturnValue
+  public Backup withoutEncryption() {
+    plain = true;
     return this;
   }
 
@@ -172,6 +198,13 @@ public final class Backup {
   public Backup snapshot() {
     stopCondition = StopCondition.BASE;
     return this;
+  }
+
+  /** Like {@link #snapshot}, but if an agent writes to the repository, has that take the base. */
+  @CanIgnoreReturnValue
+  public Backup snapshotOrAskAgent() {
+    asksWriter = true;
+    return snapshot();
   }
 
   /** Ends the run once everything is durable that the cluster had at its start. */
@@ -343,6 +376,7 @@ public final class Backup {
    * #untilCaughtUp} has set. Every failure is a {@link io.lodestone.api.LodestoneException} with a
    * hint, except for those of local I/O.
    *
+   * @throws io.lodestone.api.HarmNotAcceptedException if a new repository lacks a keyset
    * @throws io.lodestone.client.UnavailableException if the cluster cannot be reached at the start
    * @throws io.lodestone.repository.objects.UnreachableStoreException if the repository cannot be
    *     reached at the start
@@ -356,12 +390,65 @@ public final class Backup {
    *     flushed; the repository stays valid, and the next run continues it
    */
   public BackupReport run() throws IOException, InterruptedException {
+    return backUp(plain ? Consent.to(Harm.Kind.LOST_ENCRYPTION) : Consent.NONE);
+  }
+
+  @Override
+  public Plan plan() throws IOException {
+    return access instanceof AlreadyOpen open
+        ? new Plan.Simple(new Target.Backup(open.repository().location()))
+        : destination().plan();
+  }
+
+  @Override
+  public Outcome<BackupReport> run(Plan plan, Consent consent)
+      throws IOException, InterruptedException {
+    return Operation.super.run(plan, plain ? consent.and(Harm.Kind.LOST_ENCRYPTION) : consent);
+  }
+
+  @Override
+  public BackupReport act(Plan plan, Consent consent) throws IOException, InterruptedException {
+    return backUp(consent);
+  }
+
+  /** A continuous backup is meant to be stopped. Any other falls short if it was. */
+  @Override
+  public List<Shortfall> prove(Plan plan, BackupReport report) throws IOException {
+    if (stopCondition == StopCondition.FOLLOW) {
+      return List.of();
+    }
+    if (stopped && (stopCondition == StopCondition.CATCH_UP || report.bases() == 0)) {
+      return List.of(
+          new Shortfall(
+              "the backup was stopped before its end, at revision " + report.durable(),
+              "run it again; it continues from there"));
+    }
+    if (access instanceof AlreadyOpen open) {
+      return disputes(open.repository(), report.lineage());
+    }
+    try (Repository repository = destination().open()) {
+      return disputes(repository, report.lineage());
+    }
+  }
+
+  private static List<Shortfall> disputes(Repository repository, Lineage lineage)
+      throws IOException {
+    return repository.memberChecks(lineage).read().open().isEmpty()
+        ? List.of()
+        : List.of(
+            new Shortfall(
+                "the members differ, so the backup may have the data of a wrong one",
+                "find out which member is right, replace the others, and take a new base",
+                RepositoryRemedy.INSPECT));
+  }
+
+  private BackupReport backUp(Consent consent) throws IOException, InterruptedException {
     if (agent.isPresent()) {
       throw new IllegalStateException("this backup has run already");
     }
     HeapShares.Claim share = HeapShares.PROCESS.join();
     try (share) {
-      return openAndRun();
+      return openAndRun(consent);
     } catch (IOException | RuntimeException e) {
       Interrupts.throwIfInterrupted(e);
       throw e;
@@ -377,6 +464,7 @@ public final class Backup {
   public void stop() {
     stopped = true;
     agent.ifPresent(BackupAgent::stop);
+    awaitingWriter.ifPresent(Thread::interrupt);
   }
 
   /**
@@ -420,17 +508,36 @@ public final class Backup {
     return agent.orElseThrow(() -> new IllegalStateException("this backup has not begun"));
   }
 
-  private BackupReport openAndRun() throws IOException, InterruptedException {
+  private BackupDestination destination() throws IOException {
+    BackupDestination given = ((ByAddress) access).repository();
+    return keyset.isPresent()
+        ? given.withKeyset(Keysets.open(keyset.get(), System::getenv))
+        : given;
+  }
+
+  private BackupReport openAndRun(Consent consent) throws IOException, InterruptedException {
     if (access instanceof AlreadyOpen open) {
-      return runKeepingFiles(open.cluster(), open.repository());
+      return runOrAskWriter(open.cluster(), open.repository());
     }
-    ByAddress addresses = (ByAddress) access;
-    ContentCipher cipher =
-        keyset.isPresent() ? Keysets.open(keyset.get(), System::getenv) : ContentCipher.NONE;
-    try (EtcdConnection cluster = EtcdConnection.open(addresses.cluster());
-        ObjectStore store =
-            ObjectStores.openReconnecting(addresses.repository(), Optional.empty())) {
-      return runKeepingFiles(cluster, Repository.openOrCreate(store, cipher));
+    BackupDestination destination = destination();
+    try (EtcdConnection cluster = EtcdConnection.open(((ByAddress) access).cluster());
+        Repository repository = destination.openForBackup(consent)) {
+      return runOrAskWriter(cluster, repository);
+    }
+  }
+
+  private BackupReport runOrAskWriter(EtcdConnection cluster, Repository repository)
+      throws IOException, InterruptedException {
+    try {
+      return runKeepingFiles(cluster, repository);
+    } catch (RepositoryHeldException e) {
+      if (!asksWriter || stopped) {
+        throw e;
+      }
+      awaitingWriter = Optional.of(Thread.currentThread());
+      return RequestedBase.await(repository, Lineage.history(cluster.clusterId(), prefix), e);
+    } finally {
+      awaitingWriter = Optional.empty();
     }
   }
 

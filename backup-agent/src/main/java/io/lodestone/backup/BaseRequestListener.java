@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes the bases that people ask a running backup for, on a thread of its own. Thread-safe.
  *
- * @see io.lodestone.backup.daemon.RequestedBase
+ * @see RequestedBase
  */
 @NullMarked
 final class BaseRequestListener implements AutoCloseable {

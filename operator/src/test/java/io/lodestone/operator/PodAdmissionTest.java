@@ -297,7 +297,7 @@ final class PodAdmissionTest {
         name,
         "cluster: "
             + name
-            + ", repository: {credentialsSecret: backups, address: '"
+            + ", accept: [lost-encryption], repository: {credentialsSecret: backups, address: '"
             + address
             + "'}");
   }

@@ -1,18 +1,21 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.FailureText;
+import io.lodestone.api.Harm;
 import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.cli.hint.AcceptingCommand;
 import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.NoEncryptionOption;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -30,6 +33,17 @@ final class FailureMessages implements IExecutionExceptionHandler {
       int code = print(refused, Hints.of(refused, command.getCommandSpec()), err);
       err.println("To accept that instead, run:");
       err.println("  " + AcceptingCommand.of(parsed.originalArgs(), refused.harms()));
+      return code;
+    }
+    if (failure instanceof HarmNotAcceptedException refused
+        && command.getCommandSpec().optionsMap().containsKey(NoEncryptionOption.NAME)
+        && refused.harms().stream().allMatch(harm -> harm.kind() == Harm.Kind.LOST_ENCRYPTION)) {
+      int code = print(refused, Hints.of(refused, command.getCommandSpec()), err);
+      err.println("To accept that instead, run:");
+      err.println(
+          "  "
+              + AcceptingCommand.withOptions(
+                  parsed.originalArgs(), List.of(NoEncryptionOption.NAME)));
       return code;
     }
     if (failure instanceof LodestoneException known) {

@@ -54,7 +54,7 @@ import picocli.CommandLine.RunLast;
       "  lodestone status",
       "  lodestone console",
       "  lodestone store --data-dir /var/lib/lodestone/m1",
-      "  lodestone backup run --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
+      "  lodestone backup run --endpoints 10.0.0.1:2379 --repository s3://backups/prod --keyset keyset.json",
       "  lodestone recover --repository s3://backups/prod --at 'before the last mass deletion'",
       "  lodestone restore --repository s3://backups/prod --at 2026-11-01T12:00:00Z \\",
       "      --initial-cluster m1=http://10.0.0.1:2380 --data-dir /var/lib/etcd-new",

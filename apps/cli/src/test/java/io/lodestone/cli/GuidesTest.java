@@ -17,6 +17,7 @@ import io.lodestone.ctl.command.CommandStyle;
 import io.lodestone.ctl.command.CtlHost;
 import io.lodestone.ctl.command.CtlSession;
 import io.lodestone.ctl.syntax.Argument;
+import io.lodestone.repository.keys.Keyset;
 import io.lodestone.restore.access.SettingsLocation;
 import io.lodestone.server.config.StoreConfig;
 import io.lodestone.settings.InvalidConfigException;
@@ -148,6 +149,7 @@ final class GuidesTest {
 
   /** Writes a settings file, and the secrets that it names or abbreviates. */
   private static Path write(String yaml) throws IOException {
+    Files.writeString(folder.resolve("default.keyset.json"), Keyset.generate().toJson());
     for (String name : SECRET_FILE.matcher(yaml).results().map(file -> file.group(1)).toList()) {
       Files.writeString(folder.resolve(name), "https://example.com/secret\n");
     }

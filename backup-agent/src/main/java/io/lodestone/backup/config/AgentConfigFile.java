@@ -1,6 +1,7 @@
 package io.lodestone.backup.config;
 
 import io.lodestone.client.ClientOptions;
+import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.repository.state.StateFolder;
@@ -143,10 +144,16 @@ public final class AgentConfigFile {
       List<ClusterSettings> plans,
       Map<String, String> awaitingKeys) {
     int ofClusters = 0;
-    for (Map.Entry<String, SettingsGroup> group : AgentSettings.sections(root).entrySet()) {
+    Map<String, SettingsGroup> sections = AgentSettings.sections(root);
+    EncryptionRule rule =
+        sections.values().stream().anyMatch(ClusterSettingsReader::namesKeyset)
+            ? EncryptionRule.EVERYWHERE
+            : EncryptionRule.BUCKETS;
+    for (Map.Entry<String, SettingsGroup> group : sections.entrySet()) {
       ClusterSettingsReader reader =
           new ClusterSettingsReader(
-              new SecretReader(environment, reason -> awaitingKeys.put(group.getKey(), reason)));
+              new SecretReader(environment, reason -> awaitingKeys.put(group.getKey(), reason)),
+              rule);
       int before = mistakes.count();
       checkName(group.getKey(), group.getValue());
       Optional<ClusterSettings> plan = reader.read(group.getKey(), group.getValue());

@@ -23,7 +23,8 @@ public enum ClusterSetting {
   SCHEDULES("schedules"),
   KEEP_FILES("keep-files"),
   ETCD_BINARY("etcd-binary"),
-  MOVES_TO("moves-to");
+  MOVES_TO("moves-to"),
+  ACCEPT("accept");
 
   private final String key;
 

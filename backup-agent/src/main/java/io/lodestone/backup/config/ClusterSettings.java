@@ -54,7 +54,8 @@ public record ClusterSettings(
     boolean expiresPredecessors,
     Optional<Path> etcdBinary,
     Optional<Double> baseUploadBytesPerSecond,
-    boolean createsRepository) {
+    boolean createsRepository,
+    EncryptionSetting encryption) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
   }
@@ -87,6 +88,7 @@ public record ClusterSettings(
         expiresPredecessors,
         etcdBinary,
         baseUploadBytesPerSecond,
-        createsRepository);
+        createsRepository,
+        encryption);
   }
 }

@@ -30,6 +30,7 @@ import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.TlsOptions;
+import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.RepositoryReference;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
@@ -70,8 +71,15 @@ final class ClusterSettingsReader {
 
   private final SecretReader secrets;
 
+  private final EncryptionRule rule;
+
   ClusterSettingsReader(SecretReader secrets) {
+    this(secrets, EncryptionRule.BUCKETS);
+  }
+
+  ClusterSettingsReader(SecretReader secrets, EncryptionRule rule) {
     this.secrets = secrets;
+    this.rule = rule;
   }
 
   /**
@@ -106,9 +114,8 @@ final class ClusterSettingsReader {
         group.list(KEEP_FILES.key(), FileSelection::parse).stream()
             .reduce(FileSelection.NONE, FileSelection::and);
     // A keyset that cannot be read is reported as such.
-    boolean namesKeyset = !group.isText("repository") && group.group("repository").has("keyset");
     if (!files.isEmpty()
-        && !namesKeyset
+        && !namesKeyset(group)
         && repository.filter(it -> it.cipher().newest().isEmpty()).isPresent()) {
       group.mistake(
           KEEP_FILES.key(),
@@ -140,6 +147,7 @@ final class ClusterSettingsReader {
     }
     Optional<Path> etcdBinary = etcdBinary(group);
     boolean creates = AgentSettings.createsRepository(group);
+    EncryptionSetting encryption = new EncryptionSetting(rule, EncryptionSetting.consentOf(group));
     checkRetention(group, schedules);
     checkCopy(group, schedules, copyTo.isPresent() || group.has("copy-to"));
     checkPrefix(group, schedules);
@@ -168,7 +176,12 @@ final class ClusterSettingsReader {
                 expiresPredecessors,
                 etcdBinary,
                 baseUploadRate,
-                creates));
+                creates,
+                encryption));
+  }
+
+  static boolean namesKeyset(SettingsGroup group) {
+    return !group.isText("repository") && group.group("repository").has("keyset");
   }
 
   static Optional<ByteString> prefix(SettingsGroup group) {

@@ -60,6 +60,9 @@ public record SettingsWriter(AgentSettings settings) {
     List<String> lines = new ArrayList<>(List.of("clusters:", "  " + quoted(name) + ":"));
     addSection(lines, "source", cluster.source().toSettings());
     addSection(lines, "repository", cluster.repository().toSettings());
+    if (cluster.repository().keyset().isEmpty()) {
+      lines.add("    " + EncryptionSetting.ACCEPTING);
+    }
     lines.add("    create-repository: false    # a missing one is an alarm");
     if (cluster.ownFiles().filter(files -> !files.isEmpty()).isPresent()) {
       lines.add(

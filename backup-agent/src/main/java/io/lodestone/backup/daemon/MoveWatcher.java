@@ -147,7 +147,8 @@ final class MoveWatcher implements AutoCloseable {
       if (!plan.createsRepository() && !Repository.exists(store)) {
         return false;
       }
-      Repository.openOrCreate(store, plan.repository().cipher())
+      repository
+          .repositoryIn(store)
           .successions()
           .recordMove(left, entered, revision, clock.instant());
     } catch (IOException | UncheckedIOException | UnreachableStoreException e) {

@@ -59,6 +59,7 @@ final class RepositoryOpener {
     if (!plan.createsRepository()) {
       RepositoryOrSnapshot.requireExisting(store);
     }
+    plan.encryption().require(store, plan.repository().cipher());
     return Repository.openOrCreate(store, plan.repository().cipher());
   }
 

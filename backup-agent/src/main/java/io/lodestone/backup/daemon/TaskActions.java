@@ -2,7 +2,9 @@ package io.lodestone.backup.daemon;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Outcome;
 import io.lodestone.api.Quantities;
+import io.lodestone.api.Shortfall;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.SourceHashRecorder;
@@ -20,13 +22,13 @@ import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.PredecessorRetention;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryCopy;
 import io.lodestone.repository.RepositoryCopyReport;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.VerifyReport;
-import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.drill.DrillReport;
@@ -105,10 +107,12 @@ final class TaskActions {
 
   /** Fails as the task would if one of its repositories cannot be opened. Reads no parts. */
   void requireRepositories(ScheduledTask task) throws IOException {
-    open().close();
-    if (task == ScheduledTask.COPY) {
-      try (ObjectStore copy = door.openCopy()) {
-        Repository unused = Repository.openOrCreate(copy, plan.repository().cipher());
+    try (Repository repository = open()) {
+      if (task == ScheduledTask.COPY) {
+        try (ObjectStore copy = door.openCopy()) {
+          plan.encryption().requireForCopy(repository, copy);
+          Repository unused = Repository.openOrCreate(copy, plan.repository().cipher());
+        }
       }
     }
   }
@@ -155,42 +159,36 @@ final class TaskActions {
   /** Copies all timelines of the cluster. The older ones are usually copied already. */
   private void copy(long clusterId) throws IOException, InterruptedException {
     try (Repository repository = open();
-        Repository copy = Repository.openOrCreate(door.openCopy(), plan.repository().cipher())) {
+        ObjectStore store = door.openCopy()) {
+      plan.encryption().requireForCopy(repository, store);
       Lineage newest = newest(repository, clusterId);
-      for (Lineage lineage : repository.lineages()) {
-        if (lineage.equals(newest)) {
-          copy(repository, copy, lineage);
-        } else if (lineage.clusterId() == clusterId) {
-          copyEnded(repository, copy, lineage);
-        }
+      Outcome<RepositoryCopy.Result> outcome =
+          new RepositoryCopy(
+                  repository,
+                  repository.lineages().stream()
+                      .filter(one -> one.clusterId() == clusterId)
+                      .toList(),
+                  store,
+                  plan.copyTo().orElseThrow().address(),
+                  plan.encryption().rule(),
+                  new RepositoryCopySettings(holder, COPIES_AT_A_TIME, plan.writer(), bytes -> {}))
+              .run(plan.encryption().consent());
+      outcome.result().copied().forEach(this::logCopy);
+      LodestoneException damage = outcome.result().damaged().get(newest);
+      if (damage != null) {
+        throw damage;
+      }
+      // A timeline that was left because of damage stays so, and must not fail every later copy.
+      for (Shortfall shortfall : outcome.shortfalls()) {
+        LOG.atWarn()
+            .addKeyValue("cluster", plan.name())
+            .addKeyValue("reason", shortfall.description())
+            .log("an earlier lineage is damaged, and is copied only up to the damage");
       }
     }
   }
 
-  /** A timeline that was left because of damage must not keep the newest from being copied. */
-  private void copyEnded(Repository repository, Repository copy, Lineage lineage)
-      throws IOException, InterruptedException {
-    try {
-      copy(repository, copy, lineage);
-    } catch (LodestoneException e) {
-      LOG.atWarn()
-          .addKeyValue("cluster", plan.name())
-          .addKeyValue("lineage", lineage)
-          .addKeyValue("reason", Damage.orRethrow(e).message())
-          .log("an earlier lineage is damaged, and is copied only up to the damage");
-    }
-  }
-
-  private void copy(Repository repository, Repository copy, Lineage lineage)
-      throws IOException, InterruptedException {
-    RepositoryCopyReport done =
-        repository.copyTo(
-            copy,
-            lineage,
-            new RepositoryCopySettings(holder, COPIES_AT_A_TIME, plan.writer(), bytes -> {}));
-    if (done.entries() > 0) {
-      repository.recordCopy(lineage, plan.copyTo().orElseThrow().address());
-    }
+  private void logCopy(Lineage lineage, RepositoryCopyReport done) {
     LOG.atInfo()
         .addKeyValue("cluster", plan.name())
         .addKeyValue("lineage", lineage)

@@ -6,6 +6,7 @@ import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
+import io.lodestone.repository.keys.Keyset;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.MetricNames;
@@ -33,6 +34,7 @@ class DocumentedFilesTest {
     for (String secret : List.of("s3-access-key", "s3-secret-key", "etcd-password")) {
       Files.writeString(folder.resolve(secret), "secret\n");
     }
+    Files.writeString(folder.resolve("keyset.json"), Keyset.generate().toJson());
 
     AgentConfig config = new AgentConfigFile(settings, Map.of()).read();
 

@@ -130,7 +130,7 @@ final class SharedHeapTest {
   }
 
   private static String copyingCluster(String name, EtcdCluster etcd, Path folder, String copy) {
-    return "  %s: {source: {endpoints: %s}, repository: %s, copy-to: %s, schedules: {copy: every 1s}}"
+    return "  %s: {source: {endpoints: %s}, repository: %s, copy-to: %s, accept: [lost-encryption], schedules: {copy: every 1s}}"
         .formatted(name, etcd.endpoints(), folder.resolve(name), copy);
   }
 

@@ -245,6 +245,7 @@ final class ThreeDaysTest {
                     + ", secret-key-file: "
                     + secret
                     + "}",
+                "accept: [lost-encryption]",
                 "seal-interval: 200ms",
                 "idle-interval: 1s",
                 // The workload often deletes a third of its keys, and a mark would outlast the

@@ -14,6 +14,7 @@ import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.backup.BackupReport;
+import io.lodestone.backup.RequestedBase;
 import io.lodestone.backup.SourceHashRecorder;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
@@ -109,6 +110,7 @@ final class UninterruptedLogTest {
             "    source: {endpoints: " + source.endpoints() + "}",
             "    flush-interval: 200ms",
             "    " + setting,
+            "    accept: [lost-encryption]",
             "    repository:",
             "      address: '" + address(line.endpoint()) + "'",
             "      access-key-file: "

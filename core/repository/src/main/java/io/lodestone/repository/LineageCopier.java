@@ -27,8 +27,13 @@ final class LineageCopier {
   }
 
   RepositoryCopyReport copyTo(
-      RepositoryStorage copy, Lineage lineage, RepositoryCopySettings settings)
+      RepositoryStorage destination, Lineage lineage, RepositoryCopySettings settings)
       throws IOException, InterruptedException {
+    // Some entries are decoded and written anew. They must not lose their encryption.
+    RepositoryStorage copy =
+        destination.cipher().newest().isPresent()
+            ? destination
+            : new RepositoryStorage(destination.store(), storage.cipher(), destination.root());
     if (storage.store().location().equals(copy.store().location())) {
       throw new LodestoneException(
           storage.store().location() + " cannot be copied into itself", "use a different address");

@@ -139,6 +139,7 @@ public final class AgentMemoryBench {
             "  " + CLUSTER + ":",
             "    source: {endpoints: " + source.endpoints() + "}",
             "    repository: '" + repository + "'",
+            "    accept: [lost-encryption]",
             "    keep: any point for 48 h",
             "    schedules:",
             "      compact: '0/30 * * * * ?'",

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -46,7 +46,12 @@ public final class RecoveryPointBench {
         EtcdCluster source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
         PacedWriter writer = new PacedWriter(source.channel(0), rate);
         ChildProcess agent =
-            start(folder, bucket, "run", "--endpoints=" + source.endpoints().get(0))) {
+            start(
+                folder,
+                bucket,
+                "run",
+                "--endpoints=" + source.endpoints().get(0),
+                "--no-encryption")) {
       while (!agent.output().contains("capturing a base")
           && !agent.endsWithin(Duration.ofMillis(100))) {
         // The warm-up counts from the first base, however long the start takes.
@@ -71,9 +76,12 @@ public final class RecoveryPointBench {
   }
 
   private static ChildProcess start(
-      Path folder, BenchRepository bucket, String command, String option) throws IOException {
+      Path folder, BenchRepository bucket, String command, String... options) throws IOException {
     return ChildProcess.start(
-        List.of("./lodestone", "backup", command, "--repository=" + bucket.repository(), option),
+        Stream.concat(
+                Stream.of("./lodestone", "backup", command, "--repository=" + bucket.repository()),
+                Stream.of(options))
+            .toList(),
         bucket.environment(),
         folder.resolve(command + ".log"));
   }

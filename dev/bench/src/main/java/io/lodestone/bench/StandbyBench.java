@@ -123,7 +123,8 @@ public final class StandbyBench {
       await(etcd, () -> lost.revision() > 0);
       new Load(lost.channelWithoutLogin())
           .fill((int) (((long) megabytes << 20) / VALUE_BYTES), VALUE_BYTES, KEYS_PER_TXN);
-      try (ChildProcess agent = start(1, "agent", lodestone, "backup run" + backup)) {
+      try (ChildProcess agent =
+          start(1, "agent", lodestone, "backup run --no-encryption" + backup)) {
         await(agent, () -> durable() > 0);
         try (ChildProcess copy =
             start(

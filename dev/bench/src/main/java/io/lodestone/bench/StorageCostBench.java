@@ -96,6 +96,7 @@ public final class StorageCostBench {
               "./lodestone",
               "backup",
               "snapshot",
+              "--no-encryption",
               repository,
               "--endpoints=" + sources.get(i).endpoints().get(0)));
       MeasuredProcess.of(

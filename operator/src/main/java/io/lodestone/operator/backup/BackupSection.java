@@ -70,6 +70,7 @@ record BackupSection(ClusterSection settings, List<String> fingerprints) {
     spec.expirePredecessors()
         .ifPresent(value -> values.put(ClusterSetting.EXPIRE_PREDECESSORS, value));
     spec.massDeletions().ifPresent(value -> values.put(ClusterSetting.MASS_DELETIONS, value));
+    spec.accept().ifPresent(value -> values.put(ClusterSetting.ACCEPT, value));
     spec.timeZone().ifPresent(value -> values.put(ClusterSetting.TIME_ZONE, value));
     values.put(
         ClusterSetting.SCHEDULES, ResourceJson.mapper().convertValue(spec.schedules(), Map.class));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.lodestone.api.Harm;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.RepositorySpec;
@@ -42,6 +43,9 @@ final class Manifests {
   static ObjectNode backup(StatefulSetName set, String cluster, RepositorySpec repository) {
     ObjectNode manifest = of(BackupResource.class, set.namespace(), set.name());
     spec(manifest).put("cluster", cluster).set("repository", tree(repository));
+    if (repository.keysetSecret().isEmpty()) {
+      spec(manifest).putArray("accept").add(Harm.Kind.LOST_ENCRYPTION.label());
+    }
     spec(manifest)
         .putObject("schedules")
         .put("drill", "daily at 05:00")

@@ -10,6 +10,7 @@ import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
 import java.util.Optional;
 
 /** A cluster's section of the agent's settings, with the same words in camel case. */
@@ -89,6 +90,9 @@ public record EtcdBackupSpec(
             "When tasks run: 'daily at 02:30', 'every 6h', a cron expression, or never.")
         @Default("{}")
         TaskSchedules schedules,
+    @JsonPropertyDescription(
+            "The harms to accept. lost-encryption allows a new repository without a keysetSecret.")
+        Optional<List<String>> accept,
     @JsonPropertyDescription("An action that the operator carries out once, now.")
         Optional<Request> request) {
 

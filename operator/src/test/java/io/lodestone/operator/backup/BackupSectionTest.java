@@ -27,7 +27,12 @@ final class BackupSectionTest {
             .filter(name -> !REFERENCES.contains(name) && !name.equals("schedules"))
             .toList();
     for (String field : fields) {
-      Object value = field.matches("compareSnapshots|expirePredecessors") ? true : 1;
+      Object value =
+          switch (field) {
+            case "compareSnapshots", "expirePredecessors" -> true;
+            case "accept" -> List.of("lost-encryption");
+            default -> 1;
+          };
       EtcdBackupSpec spec =
           ResourceJson.mapper()
               .convertValue(Map.of(field, value, "schedules", Map.of()), EtcdBackupSpec.class);

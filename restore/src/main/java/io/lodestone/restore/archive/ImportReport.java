@@ -1,7 +1,9 @@
 package io.lodestone.restore.archive;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.repository.Lineage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,6 +39,31 @@ public record ImportReport(List<Snapshot> snapshots, List<Skipped> skipped) {
    * @param failure why it could not be read; empty if it holds no snapshot
    */
   public record Skipped(String name, Optional<LodestoneException> failure) {}
+
+  /** Returns the snapshots that the repository does not have now, each with the reason. */
+  public List<Shortfall> shortfalls() {
+    List<Shortfall> shortfalls = new ArrayList<>();
+    for (Skipped file : skipped) {
+      file.failure()
+          .map(
+              e ->
+                  new Shortfall(
+                      file.name() + " was not imported: " + e.getMessage(), e.hint(), e.remedies()))
+          .ifPresent(shortfalls::add);
+    }
+    for (Snapshot snapshot : snapshots) {
+      if (snapshot.outcome() == Outcome.TOO_OLD) {
+        shortfalls.add(
+            new Shortfall(
+                snapshot.name()
+                    + " was not imported: lineage "
+                    + snapshot.lineage()
+                    + " already has a later revision",
+                "to keep it, import all snapshots into a new repository"));
+      }
+    }
+    return shortfalls;
+  }
 
   public long count(Outcome outcome) {
     return snapshots.stream().filter(snapshot -> snapshot.outcome() == outcome).count();

@@ -1,6 +1,7 @@
 package io.lodestone.restore.archive;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
@@ -83,30 +84,10 @@ public final class RepositoryOrSnapshot {
     return open(openStore(), store -> Repository.open(store, cipher));
   }
 
-  /**
-   * Like {@link #open}, and creates the repository if there is nothing at the address, unless the
-   * settings forbid that.
-   */
-  public Repository openOrCreate() throws IOException {
-    return open(openStore(), this::openToWrite);
-  }
-
-  /**
-   * Like {@link #openOrCreate}, on a store that {@linkplain ObjectStores#openReconnecting
-   * reconnects}.
-   */
-  public Repository openForBackup() throws IOException {
-    return open(
-        new SnapshotDetectingStore(
-            ObjectStores.openReconnecting(address, credentials), address, credentials),
-        this::openToWrite);
-  }
-
-  private Repository openToWrite(ObjectStore store) throws IOException {
-    if (!saved.map(AgentSettings.Cluster::createsRepository).orElse(true)) {
-      requireExisting(store);
-    }
-    return Repository.openOrCreate(store, cipher);
+  /** Returns this place as one to write backups into. */
+  public BackupDestination toWrite(EncryptionRule rule) {
+    boolean creates = saved.map(AgentSettings.Cluster::createsRepository).orElse(true);
+    return new BackupDestination(address, credentials, cipher, rule, creates);
   }
 
   /** Fails if the store has no repository: an empty place may be a disk that is not mounted. */
@@ -183,12 +164,12 @@ public final class RepositoryOrSnapshot {
     }
   }
 
-  private interface Opening {
+  interface Opening {
     Repository on(ObjectStore store) throws IOException;
   }
 
   /** The repository closes {@code store}, and so does a failure. */
-  private static Repository open(ObjectStore store, Opening opening) throws IOException {
+  static Repository open(ObjectStore store, Opening opening) throws IOException {
     try {
       return opening.on(store);
     } catch (IOException | RuntimeException e) {

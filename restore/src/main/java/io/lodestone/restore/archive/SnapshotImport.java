@@ -1,7 +1,11 @@
 package io.lodestone.restore.archive;
 
 import com.google.common.io.Closer;
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
@@ -23,9 +27,10 @@ import java.util.function.UnaryOperator;
  * Writes snapshots into a repository, one base each.
  *
  * <pre>{@code
- * try (Repository repository = Repository.openOrCreate(ObjectStores.open("s3://backups/prod"))) {
- *   ImportReport report = SnapshotImport.of(List.of("/var/backups/etcd")).into(repository);
- * }
+ * BackupDestination bucket =
+ *     RepositoryOrSnapshot.at("s3://backups/prod").withKeyset(keys).toWrite(EncryptionRule.BUCKETS);
+ * Outcome<ImportReport> outcome =
+ *     SnapshotImport.of(List.of("/var/backups/etcd")).into(bucket).run(Consent.NONE);
  * }</pre>
  *
  * <p>Each cluster gets a lineage of its own, and so does each history of a cluster that was
@@ -70,6 +75,37 @@ public final class SnapshotImport {
   /** Reports each snapshot as soon as it is done, on the calling thread. */
   public SnapshotImport reportingTo(Consumer<ImportReport.Snapshot> chosen) {
     return with(copy -> copy.listener = chosen);
+  }
+
+  /** Returns the import as an operation. It falls short by each snapshot that it skips. */
+  public Operation<Plan, ImportReport> into(BackupDestination destination) {
+    return new Operation<>() {
+      @Override
+      public Plan plan() throws IOException {
+        return destination.plan();
+      }
+
+      @Override
+      public ImportReport act(Plan plan, Consent consent) throws IOException, InterruptedException {
+        try (Repository repository = destination.openOrCreate(consent)) {
+          return requireSnapshot(into(repository));
+        }
+      }
+
+      @Override
+      public List<Shortfall> prove(Plan plan, ImportReport report) {
+        return report.shortfalls();
+      }
+    };
+  }
+
+  /** Fails if no file was a snapshot, not even a damaged one. */
+  private static ImportReport requireSnapshot(ImportReport report) {
+    if (report.snapshots().isEmpty() && report.shortfalls().isEmpty()) {
+      throw new LodestoneException(
+          "no snapshot was found", "specify snapshot files, or folders that contain them");
+    }
+    return report;
   }
 
   /**

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.lodestone.api.Consent;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.Restore;
@@ -99,7 +101,11 @@ final class RepositoryOrSnapshotTest {
   @Test
   void noRepositoryIsCreatedBelowASnapshot() {
     assertThatThrownBy(
-            RepositoryOrSnapshot.at(address("k3s/last.zip")).withCredentials(KEYS)::openOrCreate)
+            () ->
+                RepositoryOrSnapshot.at(address("k3s/last.zip"))
+                    .withCredentials(KEYS)
+                    .toWrite(EncryptionRule.BUCKETS)
+                    .openOrCreate(Consent.NONE))
         .isInstanceOf(NotARepositoryException.class);
     assertThat(requests).noneMatch(request -> request.startsWith("PUT"));
   }

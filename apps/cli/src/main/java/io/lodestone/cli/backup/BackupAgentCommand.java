@@ -14,9 +14,12 @@ import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.StartupWatcher;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.access.AgentVariables;
 import io.lodestone.restore.access.SettingsLocation;
 import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -93,7 +96,7 @@ public final class BackupAgentCommand implements Callable<Ending> {
   }
 
   @Override
-  public Ending call() throws InterruptedException {
+  public Ending call() throws IOException, InterruptedException {
     SettingsLocation location = Program.of(command).settingsLocation();
     Path path = config.orElseGet(location::require);
     // A running agent's variables are its unit's. Adding others could redirect an existing backup.
@@ -110,6 +113,9 @@ public final class BackupAgentCommand implements Callable<Ending> {
       AgentConfig settings = file.read();
       settings.clusters().forEach(plan -> plan.retention().requireSafe());
       WritableFolders.require(settings);
+      for (ClusterSettings plan : settings.clusters()) {
+        requireEncryptionOfFolder(plan);
+      }
       print(settings);
       return Ending.COMPLETE;
     }
@@ -150,6 +156,15 @@ public final class BackupAgentCommand implements Callable<Ending> {
     return failed ? Ending.FAILED : Ending.COMPLETE;
   }
 
+  /** The check contacts no bucket, so it cannot tell whether a repository there is new. */
+  private static void requireEncryptionOfFolder(ClusterSettings plan) throws IOException {
+    if (!ObjectStores.isRemote(plan.repository().address())) {
+      try (ObjectStore store = plan.repository().open()) {
+        plan.encryption().require(store, plan.repository().cipher());
+      }
+    }
+  }
+
   private void print(AgentConfig settings) {
     Report report = new Report().fact("valid", true).fact("agentId", settings.agentId());
     report.list("clusters");
@@ -165,6 +180,8 @@ public final class BackupAgentCommand implements Callable<Ending> {
                     plan.source().endpoints(),
                     "repository",
                     plan.repository().address(),
+                    "encrypted",
+                    plan.repository().cipher().newest().isPresent(),
                     "schedules",
                     plan.schedules().keySet().stream().sorted().toList(),
                     "keep",

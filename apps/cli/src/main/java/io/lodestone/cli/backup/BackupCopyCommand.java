@@ -1,28 +1,31 @@
 package io.lodestone.cli.backup;
 
-import io.lodestone.api.KeyText;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.cli.hint.Hints;
+import io.lodestone.api.Outcome;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.CommandAccess;
 import io.lodestone.cli.option.CompressionOption;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.NoEncryptionOption;
 import io.lodestone.cli.option.RepositoryAsOfOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.process.Program;
+import io.lodestone.cli.run.Runner;
+import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryCopyReport;
+import io.lodestone.repository.RepositoryCopy;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.WriterSettings;
-import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.restore.access.MachineKeysets;
 import io.lodestone.restore.access.RepositoryRequest;
 import io.lodestone.restore.access.ResolvedRepository;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
@@ -30,7 +33,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -90,6 +92,7 @@ public final class BackupCopyCommand implements Callable<Ending>, AccessOptions 
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final NoEncryptionOption plain = new NoEncryptionOption();
   @Mixin private final CompressionOption compression = new CompressionOption();
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -110,60 +113,48 @@ public final class BackupCopyCommand implements Callable<Ending>, AccessOptions 
                 .withKeyset(cipher)
                 .open()
                 .warningTo(RepositoryOption.warningsOf(command));
-        Repository copy = RepositoryOrSnapshot.at(to).withKeyset(cipher).openOrCreate();
+        ObjectStore store = RepositoryOrSnapshot.at(to).openStore();
         ProgressDisplay progress = ProgressDisplay.of("copied", " MiB", 1 << 20)) {
-      Report report = new Report().list("lineages");
-      AtomicLong before = new AtomicLong();
-      Ending ending = Ending.COMPLETE;
-      for (Lineage chosen : chosen(source)) {
-        RepositoryCopySettings settings =
-            new RepositoryCopySettings(
-                WriterIdentity.here("copy of " + from.address()),
-                parallel,
-                compression.applyTo(WriterSettings.DEFAULT),
-                bytes -> progress.at(before.get() + bytes));
-        RepositoryCopyReport done;
-        try {
-          done = source.copyTo(copy, chosen, settings);
-        } catch (LodestoneException e) {
-          // Damage in one lineage must not keep the others from being copied.
-          String damage = Damage.orRethrow(e).message();
-          command
-              .commandLine()
-              .getErr()
-              .println(
-                  "error: lineage "
-                      + chosen
-                      + " is damaged, and was copied only up to the damage: "
-                      + KeyText.visible(damage));
-          command.commandLine().getErr().println("hint:  " + Hints.of(e));
-          ending = Ending.PROBLEM;
-          continue;
-        }
-        if (done.entries() > 0) {
-          source.recordCopy(chosen, to);
-        }
-        long unused = before.addAndGet(done.bytes());
-        report.row(
-            "lineages",
-            "lineage",
-            chosen,
-            "entries",
-            done.entries(),
-            "objects",
-            done.objects(),
-            "bytes",
-            new Report.Size(done.bytes()),
-            "alreadyThere",
-            done.present(),
-            "lastSeq",
-            done.lastSeq(),
-            "revision",
-            done.revision());
-      }
-      output.print(report);
-      return ending;
+      RepositoryCopySettings settings =
+          new RepositoryCopySettings(
+              WriterIdentity.here("copy of " + from.address()),
+              parallel,
+              compression.applyTo(WriterSettings.DEFAULT),
+              progress::at);
+      EncryptionRule rule =
+          MachineKeysets.find(Program.of(command).settingsLocation(), from).rule();
+      return Runner.of(command)
+          .accepting(plain.consent())
+          .run(
+              new RepositoryCopy(source, chosen(source), store, to, rule, settings),
+              (plan, outcome) -> print(outcome));
     }
+  }
+
+  private void print(Outcome<RepositoryCopy.Result> outcome) {
+    Report report = new Report().list("lineages");
+    outcome
+        .result()
+        .copied()
+        .forEach(
+            (copied, done) ->
+                report.row(
+                    "lineages",
+                    "lineage",
+                    copied,
+                    "entries",
+                    done.entries(),
+                    "objects",
+                    done.objects(),
+                    "bytes",
+                    new Report.Size(done.bytes()),
+                    "alreadyThere",
+                    done.present(),
+                    "lastSeq",
+                    done.lastSeq(),
+                    "revision",
+                    done.revision()));
+    output.print(report.shortfalls(outcome.shortfalls()));
   }
 
   /** All lineages of a cluster and of its predecessors, the older ones first. */

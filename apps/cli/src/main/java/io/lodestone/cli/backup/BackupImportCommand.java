@@ -2,16 +2,15 @@ package io.lodestone.cli.backup;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.CompressionOption;
 import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.NoEncryptionOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
-import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.repository.Repository;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.restore.archive.ImportReport;
 import io.lodestone.restore.archive.ImportReport.Outcome;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone backup import /var/lib/rancher/k3s/server/db/snapshots --repository file:/backups/imported",
-      "  lodestone backup import s3://talos-backups/prod --age-identity key.txt --repository s3://backups/imported"
+      "  lodestone backup import s3://talos-backups/prod --age-identity key.txt --keyset keyset.json --repository s3://backups/imported"
     })
 @NullMarked
 public final class BackupImportCommand implements Callable<Ending> {
@@ -57,6 +56,7 @@ public final class BackupImportCommand implements Callable<Ending> {
   private List<String> sources = List.of();
 
   @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final NoEncryptionOption plain = new NoEncryptionOption();
   @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
   @Mixin private final CompressionOption compression = new CompressionOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -68,45 +68,18 @@ public final class BackupImportCommand implements Callable<Ending> {
             .withArchives(archives::applyTo)
             .withWriterSettings(compression.applyTo(WriterSettings.DEFAULT))
             .reportingTo(this::announce);
-    ImportReport result;
-    try (Repository opened = repository.openOrCreate()) {
-      result = job.into(opened);
-    }
-    output.print(describe(result));
-    return explainFailures(result);
+    return Runner.of(command)
+        .accepting(repository.consent(plain))
+        .run(
+            job.into(repository.toWrite(plain)),
+            (plan, outcome) ->
+                output.print(describe(outcome.result()).shortfalls(outcome.shortfalls())));
   }
 
   private void announce(ImportReport.Snapshot snapshot) {
     if (snapshot.outcome() == Outcome.IMPORTED) {
       say("imported revision " + snapshot.revision() + " from " + snapshot.name());
-    } else if (snapshot.outcome() == Outcome.TOO_OLD) {
-      say(
-          "warning: skipped "
-              + snapshot.name()
-              + ": lineage "
-              + snapshot.lineage()
-              + " already has a later revision; to keep it, import all snapshots into a new"
-              + " repository");
     }
-  }
-
-  /** Returns the worst failure. It is one, too, if there was no snapshot at all. */
-  private Ending explainFailures(ImportReport result) {
-    Ending ending = Ending.COMPLETE;
-    for (ImportReport.Skipped skipped : result.skipped()) {
-      if (skipped.failure().isPresent()) {
-        say("error: " + skipped.name() + " was not imported");
-        say("hint:  " + Hints.of(skipped.failure().get()));
-        boolean damaged = ExitCodes.of(skipped.failure().get()) == ExitCodes.DAMAGE;
-        ending = damaged || ending.equals(Ending.PROBLEM) ? Ending.PROBLEM : Ending.FAILED;
-      }
-    }
-    if (ending.equals(Ending.COMPLETE) && result.snapshots().isEmpty()) {
-      say("error: no snapshot was found");
-      say("hint:  specify snapshot files, or folders that contain them");
-      return Ending.FAILED;
-    }
-    return ending;
   }
 
   private void say(String line) {

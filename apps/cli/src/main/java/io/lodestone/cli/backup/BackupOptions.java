@@ -1,27 +1,27 @@
 package io.lodestone.cli.backup;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Outcome;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
 import io.lodestone.backup.config.ClusterValues;
-import io.lodestone.backup.daemon.RequestedBase;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.option.NoEncryptionOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
-import io.lodestone.client.EtcdConnection;
+import io.lodestone.cli.run.Runner;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.ConfiguredCluster;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.restore.access.AccessResolver;
+import io.lodestone.restore.archive.BackupDestination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +45,7 @@ final class BackupOptions implements AccessOptions {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final NoEncryptionOption plain = new NoEncryptionOption();
 
   @Option(
       names = "--spool-dir",
@@ -103,24 +104,13 @@ final class BackupOptions implements AccessOptions {
    * @param ofCommand adds the options of the command to the shared ones
    */
   Ending run(UnaryOperator<Backup> ofCommand) throws IOException, InterruptedException {
-    return run(ofCommand, /* asksAgent= */ false);
-  }
-
-  /** Takes one base, or has the agent take it that writes to the repository. */
-  Ending snapshot() throws IOException, InterruptedException {
-    return run(Backup::snapshot, /* asksAgent= */ true);
-  }
-
-  private Ending run(UnaryOperator<Backup> ofCommand, boolean asksAgent)
-      throws IOException, InterruptedException {
     if (prefix.filter(ByteString::isEmpty).isPresent()) {
       throw new ParameterException(
           command.commandLine(), "an empty --prefix means all keys: omit it");
     }
-    try (EtcdConnection connection = EtcdConnection.open(cluster.toClientOptions());
-        Repository opened = repository.openForBackup();
-        ProgressDisplay progress = ProgressDisplay.of("captured", " rows", 1)) {
-
+    ClientOptions source = cluster.toClientOptions();
+    BackupDestination destination = repository.toWrite(plain);
+    try (ProgressDisplay progress = ProgressDisplay.of("captured", " rows", 1)) {
       AgentListener listener =
           new AgentListener() {
             @Override
@@ -128,7 +118,7 @@ final class BackupOptions implements AccessOptions {
               progress.at(records);
             }
           };
-      Backup backup = ofCommand.apply(Backup.of(connection, opened).listener(listener));
+      Backup backup = ofCommand.apply(Backup.of(source, destination).listener(listener));
       prefix.ifPresent(backup::prefix);
       files.stream()
           .map(FileSelection::parse)
@@ -139,8 +129,7 @@ final class BackupOptions implements AccessOptions {
       if (uncompared) {
         backup.withoutSnapshotComparison();
       }
-      ConfiguredCluster connected =
-          ConfiguredCluster.here(Optional.empty(), connection.endpoints());
+      ConfiguredCluster connected = ConfiguredCluster.here(Optional.empty(), source.endpoints());
       repository
           .cluster()
           .filter(connected::matches)
@@ -153,25 +142,14 @@ final class BackupOptions implements AccessOptions {
         backup.takeOver();
       }
       Program.of(command).shutdown().onStop(backup::stop);
-      BackupReport report;
-      try {
-        report = backup.run();
-      } catch (RepositoryHeldException e) {
-        if (!asksAgent) {
-          throw e;
-        }
-        Thread waiting = Thread.currentThread();
-        Program.of(command).shutdown().onStop(waiting::interrupt);
-        report = RequestedBase.await(opened, Lineage.history(connection.clusterId(), prefix), e);
-      }
-      print(report);
-      boolean disputed =
-          asksAgent && opened.memberChecks(report.lineage()).read().open().isPresent();
-      return disputed ? Ending.PROBLEM : Ending.COMPLETE;
+      return Runner.of(command)
+          .accepting(repository.consent(plain))
+          .run(backup, (plan, outcome) -> print(outcome));
     }
   }
 
-  private void print(BackupReport report) {
+  private void print(Outcome<BackupReport> outcome) {
+    BackupReport report = outcome.result();
     output.print(
         new Report()
             .detail("lineage", report.lineage())
@@ -180,7 +158,8 @@ final class BackupOptions implements AccessOptions {
             .fact("records", report.records())
             .fact("bytes", new Report.Size(report.bytes()))
             .fact("bases", report.bases())
-            .fact("seconds", report.elapsed().toMillis() / 1000.0));
+            .fact("seconds", report.elapsed().toMillis() / 1000.0)
+            .shortfalls(outcome.shortfalls()));
   }
 
   @Override

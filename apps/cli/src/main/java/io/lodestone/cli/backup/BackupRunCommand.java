@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  lodestone backup run --endpoints 10.0.0.1:2379,10.0.0.2:2379 --repository file:/backups/prod",
       "  lodestone backup run --endpoints https://etcd:2379 --cacert ca.pem --cert c.pem --key c.key \\",
-      "      --repository 's3://backups/prod?endpoint=https://s3.example.com&path-style=true'",
+      "      --keyset keyset.json --repository 's3://backups/prod?endpoint=https://s3.example.com&path-style=true'",
       "  lodestone backup run --until-caught-up --repository file:/backups/prod   # from cron"
     })
 public final class BackupRunCommand implements Callable<Ending> {

@@ -1,5 +1,6 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.backup.Backup;
 import io.lodestone.cli.process.Ending;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -24,6 +25,6 @@ public final class BackupSnapshotCommand implements Callable<Ending> {
 
   @Override
   public Ending call() throws IOException, InterruptedException {
-    return plan.snapshot();
+    return plan.run(Backup::snapshotOrAskAgent);
   }
 }

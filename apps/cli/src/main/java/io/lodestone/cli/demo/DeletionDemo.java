@@ -36,6 +36,7 @@ final class DeletionDemo {
         shop:
           source: {endpoints: %s}
           repository: '%s'
+          accept: [lost-encryption]    # in production: give the repository a keyset
           keep: any point for 48 h, daily for 30 d
           schedules: {base: every 2s}    # in production: daily at 02:30
       """;

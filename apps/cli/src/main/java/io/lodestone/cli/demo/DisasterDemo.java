@@ -79,7 +79,13 @@ final class DisasterDemo {
             stage.start(
                 store.environment(),
                 List.of(
-                    "backup", "run", "--endpoints", endpoints, "--repository", store.address())));
+                    "backup",
+                    "run",
+                    "--endpoints",
+                    endpoints,
+                    "--repository",
+                    store.address(),
+                    "--no-encryption")));
       }
       for (int i = 0; i < stores.size(); i++) {
         try (ObjectStore backups = stores.get(i).open()) {

@@ -1,11 +1,20 @@
 package io.lodestone.cli.option;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.ShellWords;
+import io.lodestone.backup.config.EncryptionSetting;
+import io.lodestone.cli.process.Program;
 import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.access.AccessResolver;
+import io.lodestone.restore.access.MachineKeysets;
 import io.lodestone.restore.access.RepositoryRequest;
 import io.lodestone.restore.access.ResolvedRepository;
+import io.lodestone.restore.archive.BackupDestination;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,6 +23,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The option {@code --repository}, for commands that cannot do without a repository. */
@@ -57,12 +67,47 @@ public final class RepositoryOption implements AccessOptions {
     };
   }
 
-  public Repository openOrCreate() throws IOException {
-    return opener().openOrCreate();
+  /**
+   * Returns the repository as one to write into. Without a keyset from the options, a new
+   * repository gets that of the machine's settings.
+   */
+  public BackupDestination toWrite(NoEncryptionOption plain) throws IOException {
+    ResolvedRepository resolved = CommandAccess.requireRepository(command);
+    RepositoryOrSnapshot place = RepositoryOrSnapshot.at(resolved);
+    if (plain.isGiven()) {
+      if (command.commandLine().getParseResult().hasMatchedOption("--keyset")) {
+        throw new ParameterException(
+            command.commandLine(), "--keyset and --no-encryption cannot be used together");
+      }
+      return place.toWrite(EncryptionRule.EVERYWHERE);
+    }
+    ContentCipher named = keyset.cipher();
+    if (named.newest().isPresent()) {
+      return place.withKeyset(named).toWrite(EncryptionRule.EVERYWHERE);
+    }
+    MachineKeysets machine = MachineKeysets.find(Program.of(command).settingsLocation(), resolved);
+    Optional<ContentCipher> found;
+    try (ObjectStore store = place.openStore()) {
+      found = machine.keysFor(store);
+    }
+    if (found.isPresent()) {
+      PrintWriter err = command.commandLine().getErr();
+      err.println(
+          "encrypting with this machine's keyset; read the backup with --keyset "
+              + KeyText.visible(ShellWords.quote(machine.keyset().orElseThrow())));
+      err.flush();
+    }
+    return place.withKeyset(found.orElse(named)).toWrite(machine.rule());
   }
 
-  public Repository openForBackup() throws IOException {
-    return opener().openForBackup();
+  /** Returns the harms that the options accept, and the settings that supply the repository. */
+  public Consent consent(NoEncryptionOption plain) {
+    return plain.isGiven()
+        ? plain.consent()
+        : CommandAccess.requireRepository(command)
+            .saved()
+            .map(cluster -> cluster.read(EncryptionSetting::consentOf))
+            .orElse(Consent.NONE);
   }
 
   @Override

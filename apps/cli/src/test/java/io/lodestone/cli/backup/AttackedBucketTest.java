@@ -89,7 +89,7 @@ final class AttackedBucketTest {
       String endpoint = source.endpoints().get(0);
       for (String key : List.of("in-the-base", "in-the-log")) {
         source.etcdctl("put", key, "value");
-        run("backup run --until-caught-up --endpoints " + endpoint).succeeded();
+        run("backup run --no-encryption --until-caught-up --endpoints " + endpoint).succeeded();
       }
       assertThat(run("inspect backup --endpoints " + endpoint).out())
           .contains("versions are on; object lock is on (compliance, 1 day)");

@@ -264,7 +264,10 @@ final class ProxyAndTrustTest {
   private void assertBacksUp(String repository) throws Exception {
     try (EtcdCluster etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start()) {
       assertSucceeds(
-          "backup snapshot --endpoints " + etcd.endpoints().get(0) + " --repository " + repository);
+          "backup snapshot --no-encryption --endpoints "
+              + etcd.endpoints().get(0)
+              + " --repository "
+              + repository);
     }
   }
 

@@ -62,7 +62,7 @@ final class ReadOnlyAccessTest {
       System.setProperty(SECRET_KEY, server.secretKey());
       for (String value : List.of("old", "new")) {
         source.etcdctl("put", "key", value);
-        run("backup run --until-caught-up" + endpoints).succeeded();
+        run("backup run --no-encryption --until-caught-up" + endpoints).succeeded();
       }
       allowOnlyReading(server);
       assertThat(run("backup run --until-caught-up" + endpoints).exitCode()).isNotZero();

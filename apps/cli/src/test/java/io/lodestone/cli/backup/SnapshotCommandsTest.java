@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.cli.Cli;
 import io.lodestone.cli.WrittenBackup;
 import io.lodestone.cli.ctl.CtlBackups;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.ctl.view.BackupOpener;
+import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -266,7 +269,8 @@ final class SnapshotCommandsTest {
       try (Repository repository =
           RepositoryOrSnapshot.at(bucket + "/prod" + options)
               .withCredentials(keys)
-              .openOrCreate()) {
+              .toWrite(EncryptionRule.BUCKETS)
+              .openOrCreate(Consent.to(Harm.Kind.LOST_ENCRYPTION))) {
         ImportReport report =
             SnapshotImport.of(List.of(bucket + "/talos" + options, minio))
                 .withCredentials(keys)

@@ -62,7 +62,8 @@ final class ProductionRestoreTest {
           Cli.start(
               folder.resolve("agent.log"),
               keys,
-              Commands.against(cluster).arguments("backup run", "--repository=" + address))) {
+              Commands.against(cluster)
+                  .arguments("backup run --no-encryption", "--repository=" + address))) {
         awaitRevision(agent, backup, applications.write());
         applications.register(500);
         point = applications.write();

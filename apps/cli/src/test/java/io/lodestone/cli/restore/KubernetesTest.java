@@ -8,6 +8,8 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.cli.Cli;
 import io.lodestone.cli.RunningAgent;
+import io.lodestone.repository.keys.Keyset;
+import io.lodestone.restore.access.SettingsLocation;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -93,7 +96,10 @@ final class KubernetesTest {
               "lodestone-agent",
               "--namespace=kube-system",
               "--output=jsonpath={.data.agent\\.yaml}"));
-      Cli.Outcome check = Cli.run("backup", "agent", "--config", settings.toString(), "--check");
+      SettingsLocation pod =
+          new SettingsLocation(Map.of("KEYSET", Keyset.generate().toJson()), folder);
+      Cli.Outcome check =
+          Cli.run(pod, "backup", "agent", "--config", settings.toString(), "--check");
       assertThat(check.exitCode()).as(check.err()).isZero();
     }
   }

@@ -199,6 +199,7 @@ final class OperatedCluster implements AutoCloseable {
             "  prod:",
             "    source: {command-timeout: 3s, endpoints: " + endpointsByName() + "}",
             "    repository: " + repositorySettings(),
+            "    accept: [lost-encryption]",
             "    seal-interval: 200ms",
             "    idle-interval: 1s",
             "    copy-to: " + folder.resolve("copy"),

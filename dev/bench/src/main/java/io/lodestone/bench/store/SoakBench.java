@@ -132,6 +132,7 @@ public final class SoakBench {
           soak:
             source: {endpoints: %s}
             repository: '%s'
+            accept: [lost-encryption]
             keep: 3 bases
             schedules:
               base: '0 0/5 * * * ?'

@@ -40,6 +40,7 @@ final class ChartStoreTest {
                     "store.enabled=true",
                     "store.members=" + members,
                     "store.backup.repository.address=" + here.repository("db"),
+                    "store.backup.accept={lost-encryption}",
                     "store.backup.repository.credentialsSecret=backups"),
                 Stream.of(more))
             .toArray(String[]::new));

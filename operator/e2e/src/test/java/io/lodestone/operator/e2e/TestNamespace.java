@@ -110,7 +110,7 @@ record TestNamespace(KubernetesNode node, String name) {
             + cluster
             + ", repository: {address: '"
             + repository(backup)
-            + "', credentialsSecret: backups}");
+            + "', credentialsSecret: backups}, accept: [lost-encryption]");
   }
 
   void change(Class<? extends HasMetadata> type, String resource, String spec) {

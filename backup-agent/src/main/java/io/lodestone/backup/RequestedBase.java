@@ -1,9 +1,8 @@
-package io.lodestone.backup.daemon;
+package io.lodestone.backup;
 
 import com.google.common.base.Stopwatch;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.BackupReport;
 import io.lodestone.repository.BaseRequests;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
