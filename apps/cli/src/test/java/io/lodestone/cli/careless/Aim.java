@@ -31,8 +31,19 @@ record Aim(Machine machine, Backup backup, Path savedKeyset, String options) {
               other.backup(),
               other.savedKeyset(),
               saved + " --repository " + other.backup().address() + " --keyset " + other.keyset());
-      default -> new Aim(machine, machine.backup(), machine.savedKeyset(), saved);
+      default -> saved(machine);
     };
+  }
+
+  static Aim saved(Machine machine) {
+    return new Aim(machine, machine.backup(), machine.savedKeyset(), machine.saved());
+  }
+
+  /** Checks a command that has called the backup good. */
+  void assertKeysetOpens() {
+    assertThat(backup.keysets())
+        .as("the keysets of a backup that has passed")
+        .contains(savedKeyset);
   }
 
   /** Runs a command, and checks that a refusal has left the repository as it was. */
@@ -46,11 +57,6 @@ record Aim(Machine machine, Backup backup, Path savedKeyset, String options) {
       assertThat(backup.files()).as("the repository after a refusal").isEqualTo(before);
     }
     return result;
-  }
-
-  /** A revision that was promised in this repository, or else the first. */
-  long anyRevision(Site site) {
-    return backup.promises().isEmpty() ? 1 : site.anyOf(backup.promises()).revision();
   }
 
   /** A lineage keeps the keyset with which it began, whichever one a later command was given. */

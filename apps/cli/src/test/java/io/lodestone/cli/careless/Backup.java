@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +52,10 @@ final class Backup {
 
   List<Promise> promises() {
     return List.copyOf(promises);
+  }
+
+  Collection<Path> keysets() {
+    return keysets.values();
   }
 
   Optional<Path> keysetOf(String lineage) {

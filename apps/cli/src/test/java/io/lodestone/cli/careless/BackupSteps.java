@@ -3,6 +3,7 @@ package io.lodestone.cli.careless;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.cli.Cli;
 import java.util.List;
 
@@ -33,7 +34,9 @@ final class BackupSteps {
         "backup snapshot");
   }
 
-  private static void backUp(Site site, Aim aim, String command) throws Exception {
+  /** Returns whether the command succeeded. */
+  @CanIgnoreReturnValue
+  static boolean backUp(Site site, Aim aim, String command) throws Exception {
     Result result = aim.type(site, command);
     if (result.succeeded()) {
       Cluster source = site.reachedFrom(aim.machine());
@@ -41,6 +44,7 @@ final class BackupSteps {
       assertThat(site.ownerOf(lineage)).as("the cluster that was backed up").isSameAs(source);
       aim.promise(site, lineage, source.revision(), false);
     }
+    return result.succeeded();
   }
 
   static void compact(Site site) throws Exception {
@@ -53,7 +57,7 @@ final class BackupSteps {
 
   static void mark(Site site) throws Exception {
     Aim aim = Aim.draw(site);
-    long revision = aim.anyRevision(site);
+    long revision = site.anyRevisionIn(aim.backup());
     Result result = aim.type(site, "backup mark --at " + revision);
     if (result.succeeded()) {
       aim.promise(site, result.json().path("lineage").asText(), revision, true);
@@ -114,22 +118,14 @@ final class BackupSteps {
   static void verify(Site site) throws Exception {
     Aim aim = Aim.draw(site);
     if (aim.type(site, "backup verify").succeeded()) {
-      assertKeysetOpens(aim);
+      aim.assertKeysetOpens();
     }
   }
 
   static void drill(Site site) throws Exception {
     Aim aim = Aim.draw(site);
     if (aim.type(site, "restore drill").succeeded()) {
-      assertKeysetOpens(aim);
-    }
-  }
-
-  private static void assertKeysetOpens(Aim aim) {
-    if (!aim.backup().promises().isEmpty()) {
-      assertThat(aim.backup().promises())
-          .as("the backup has passed, so it was written with this keyset")
-          .anyMatch(promise -> promise.keyset().equals(aim.savedKeyset()));
+      aim.assertKeysetOpens();
     }
   }
 
@@ -149,7 +145,7 @@ final class BackupSteps {
   static void inspect(Site site) throws Exception {
     Aim aim = Aim.draw(site);
     if (aim.type(site, "inspect").succeeded()) {
-      assertKeysetOpens(aim);
+      aim.assertKeysetOpens();
     }
   }
 

@@ -10,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 
 /** Searches stored files for the clusters' values and passwords. */
 final class Canaries {
-  private static final String ZSTD_MAGIC = "\u0028\u00b5\u002f\u00fd";
+  private static final String ZSTD_MAGIC =
+      new String(HexFormat.of().parseHex("28b52ffd"), StandardCharsets.ISO_8859_1);
 
   private Canaries() {}
 

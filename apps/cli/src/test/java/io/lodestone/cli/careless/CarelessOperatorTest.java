@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,8 +90,7 @@ final class CarelessOperatorTest {
 
   private static void perform(Site site, Step step, int number) throws Exception {
     site.shell().note("step " + number + ": " + step);
-    Duration delay = Duration.ofMillis(site.random().nextInt(3000));
-    site.shell().killNextAfter(site.oneIn(STEPS_PER_KILL) ? Optional.of(delay) : Optional.empty());
+    site.drawKill(STEPS_PER_KILL);
     step.perform(site);
     site.check(number);
   }

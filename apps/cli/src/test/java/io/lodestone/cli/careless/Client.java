@@ -25,6 +25,7 @@ import io.lodestone.testkit.SecuredEtcd;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -55,17 +56,15 @@ final class Client implements AutoCloseable {
           trusting().keyManager(root.certificate().toFile(), root.key().toFile());
       return new Client(to(port).sslContext(tls.build()), Optional.empty());
     }
+    Optional<Path> file = guard.passwordFile();
     return new Client(
-        to(port).usePlaintext(), Optional.of(Files.readString(guard.passwordFile().orElseThrow())));
-  }
-
-  static Client anonymous(int port) {
-    return new Client(to(port).usePlaintext(), Optional.empty());
+        to(port).usePlaintext(),
+        file.isPresent() ? Optional.of(Files.readString(file.get())) : Optional.empty());
   }
 
   /** Fails if a client without a login or a certificate can read a canary at {@code port}. */
   static void assertStrangerReadsNothing(String what, Guard guard, int port) throws IOException {
-    try (Client plain = anonymous(port)) {
+    try (Client plain = admittedBy(Guard.NONE, port)) {
       assertThat(plain.readsCanary()).as("a stranger can read %s", what).isFalse();
     }
     if (guard.usesTls()) {

@@ -35,13 +35,18 @@ final class Cluster implements AutoCloseable {
     return server;
   }
 
-  /** Goes on with the destination of a migration, at the same address. */
+  /** Goes on with a migrated or restored server, at the same address. */
   void moveTo(Server destination) throws IOException {
     server.close();
     destination.close();
     destination.startAt(server.port());
     server = destination;
-    ids.add(server.client().read(0).clusterId());
+    Client.Contents found = server.client().read(0);
+    assertThat(found.revision())
+        .as("the revision of the successor")
+        .isGreaterThanOrEqualTo(revision());
+    ids.add(found.clusterId());
+    history.putIfAbsent(found.revision(), found.keys());
   }
 
   /** Whether a lineage is a backup of this cluster; its name begins with the cluster's id. */

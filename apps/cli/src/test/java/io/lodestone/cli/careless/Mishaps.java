@@ -33,9 +33,7 @@ final class Mishaps {
           site.shell()
               .start(machine, site.oneIn(3) ? "backup run " + machine.saved() : "backup agent");
       site.agents().put(machine, agent);
-      await()
-          .atMost(Shell.PATIENCE)
-          .until(() -> !agent.isAlive() || agent.output().lines().count() > 1);
+      await().atMost(Shell.PATIENCE).until(() -> !agent.isAlive() || !agent.output().isEmpty());
     } else if (site.oneIn(2)) {
       site.shell().note("  the agent of " + machine + " is killed");
       running.kill();

@@ -2,9 +2,9 @@ package io.lodestone.cli.careless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.sandbox.EtcdRelease;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** The commands that bring data back. */
@@ -14,17 +14,41 @@ final class RestoreSteps {
   /** Restores into a new directory, and starts etcd on it. */
   static void restore(Site site) throws Exception {
     Aim aim = Aim.draw(site);
-    long revision = aim.anyRevision(site);
+    long revision = site.anyRevisionIn(aim.backup());
     List<Cluster> sources = site.clustersIn(aim.backup());
     try (Server restored =
         site.newServer((sources.isEmpty() ? site.clusters() : sources).get(0).server().guard())) {
       if (aim.type(site, "restore --at " + revision + " " + placeOf(restored)).succeeded()) {
         restored.start();
-        assertThat(Optional.of(restored.client().read(0).keys()))
-            .as("the restored keys")
-            .isIn(sources.stream().map(source -> source.keysAt(revision)).toList());
+        site.assertBackedUp(restored.client().read(0).keys(), aim.backup(), revision);
         restored.assertGuarded();
       }
+    }
+  }
+
+  /** Replaces a cluster by the newest point of its own backup, under a new id. */
+  static void replaceCluster(Site site) throws Exception {
+    Machine machine = site.anyMachine();
+    Cluster cluster = site.clusterOf(machine);
+    Aim aim = Aim.saved(machine);
+    if (!site.reachedFrom(machine).equals(cluster)
+        || !BackupSteps.backUp(site, aim, "backup snapshot")) {
+      return;
+    }
+    Server restored = site.newServer(cluster.server().guard());
+    if (aim.type(site, "restore " + placeOf(restored)).succeeded()) {
+      Map<String, String> before = cluster.keys();
+      cluster.moveTo(restored);
+      assertThat(cluster.keys()).as("the newest point, right after a backup").isEqualTo(before);
+    }
+  }
+
+  /** Without machines to recover, only a rehearsal is possible. */
+  static void rehearseRecovery(Site site) throws Exception {
+    Aim aim = Aim.draw(site);
+    if (aim.type(site, "recover --rehearse --etcd-binary " + EtcdRelease.of("3.5").etcd())
+        .succeeded()) {
+      aim.assertKeysetOpens();
     }
   }
 
@@ -43,7 +67,7 @@ final class RestoreSteps {
   /** Only a cluster that is named by its endpoint may get the keys of another one. */
   static void restoreKeys(Site site) throws Exception {
     Aim aim = Aim.draw(site);
-    long revision = aim.anyRevision(site);
+    long revision = site.anyRevisionIn(aim.backup());
     String prefix = site.anyOf(List.of("/app/", "/app/", "/"));
     String flags =
         site.anyOf(List.of("", " --overwrite", " --delete-extra", " --overwrite --delete-extra"));

@@ -62,14 +62,17 @@ final class Server implements AutoCloseable {
     return port;
   }
 
+  String url() {
+    return guard.url(port);
+  }
+
   String peerUrl() {
     return "http://127.0.0.1:" + peerPort;
   }
 
   /** The endpoint and the login as options; {@code dashes} is {@code --} or {@code --to-}. */
   String options(String dashes) {
-    String scheme = guard.usesTls() ? "https" : "http";
-    return dashes + "endpoints " + scheme + "://127.0.0.1:" + port + " " + guard.options(dashes);
+    return (dashes + "endpoints " + url() + " " + guard.options(dashes)).strip();
   }
 
   void assertGuarded() throws IOException {

@@ -76,10 +76,13 @@ final class Shell implements AutoCloseable {
     note("  " + machine + "$ lodestone " + String.join(" ", Cli.words(line, more)));
     Cli.Outcome outcome = run(variables(machine), Cli.words(line, more));
     note("    exit code " + outcome.exitCode() + (outcome.exitCode() == 0 ? "" : reason(outcome)));
-    Result result = new Result(outcome, repeated);
+    count(line, outcome.exitCode() == 0);
+    return new Result(outcome, repeated);
+  }
+
+  void count(String line, boolean succeeded) {
     Matcher command = COMMAND.matcher(line);
-    tally.count(command.lookingAt() ? command.group() : line, result.succeeded());
-    return result;
+    tally.count(command.lookingAt() ? command.group() : line, succeeded);
   }
 
   /** Runs a command for the model, as on a new machine that has only the bucket's login. */

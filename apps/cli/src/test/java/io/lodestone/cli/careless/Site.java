@@ -1,15 +1,19 @@
 package io.lodestone.cli.careless;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.collect.Iterables;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /** Two clusters with a machine and a backup each, and all that the operator has added since. */
@@ -44,7 +48,7 @@ final class Site implements AutoCloseable {
           switch (Math.floorMod(seed, 3)) {
             case 0 -> Guard.password(folder, name);
             case 1 -> Guard.password(folder, "shared");
-            default -> Guard.certificate();
+            default -> Guard.CERTIFICATE;
           };
       Server server = newServer(guard);
       server.start();
@@ -87,6 +91,12 @@ final class Site implements AutoCloseable {
 
   boolean oneIn(int times) {
     return random.nextInt(times) == 0;
+  }
+
+  /** Decides whether the next command is first killed, which happens to one in so many. */
+  void drawKill(int times) {
+    Duration delay = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 500 : 3000));
+    shell.killNextAfter(oneIn(times) ? Optional.of(delay) : Optional.empty());
   }
 
   List<Cluster> clusters() {
@@ -133,6 +143,18 @@ final class Site implements AutoCloseable {
     return backup.lineages().stream().map(this::ownerOf).distinct().toList();
   }
 
+  /** A revision that was promised in a repository, or else the first. */
+  long anyRevisionIn(Backup backup) {
+    return backup.promises().isEmpty() ? 1 : anyOf(backup.promises()).revision();
+  }
+
+  /** Fails unless a cluster of this repository had exactly these keys at the revision. */
+  void assertBackedUp(Map<String, String> keys, Backup backup, long revision) throws IOException {
+    assertThat(Optional.of(keys))
+        .as("the keys of revision %d", revision)
+        .isIn(clustersIn(backup).stream().map(source -> source.keysAt(revision)).toList());
+  }
+
   /** Records that a command on {@code machine} has called a revision restorable. */
   void promise(Machine machine, Backup backup, String lineage, long revision) {
     backup.promise(
@@ -148,6 +170,12 @@ final class Site implements AutoCloseable {
     Server server = new Server(newPath("etcd"), guard);
     servers.add(server);
     return server;
+  }
+
+  void stopUnlessCluster(Server server) {
+    if (clusters.stream().noneMatch(cluster -> cluster.server().equals(server))) {
+      server.close();
+    }
   }
 
   Backup newFolderBackup() {

@@ -27,7 +27,15 @@ enum Step {
   RESTORE(3, RestoreSteps::restore),
   RESTORE_OVER_CLUSTER(1, RestoreSteps::restoreOverRunningCluster),
   RESTORE_KEYS(7, RestoreSteps::restoreKeys),
-  COPY_KEYS(3, MigrationSteps::copy);
+  REPLACE_CLUSTER(1, RestoreSteps::replaceCluster),
+  REHEARSE(1, RestoreSteps::rehearseRecovery),
+  COPY_KEYS(3, MigrationSteps::copy),
+  COPY_TO_NEW_CLUSTER(1, MigrationSteps::copyToNewCluster),
+  COLD(2, MigrationSteps::cold),
+  MIGRATE(2, LiveMigration::perform),
+  REPLICA(1, ServiceSteps::replica),
+  STANDBY(1, ServiceSteps::standby),
+  PROXY(1, ServiceSteps::proxy);
 
   private final int weight;
 
