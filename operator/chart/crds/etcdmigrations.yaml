@@ -58,6 +58,12 @@ spec:
             description: 'Both clusters, and the requested steps: cutover, then finish
               or rollback.'
             properties:
+              accept:
+                description: 'Harms to go on despite: lost-authentication, two-lock-holders,
+                  clients-left-behind or v2-keys-left-behind.'
+                items:
+                  type: string
+                type: array
               copyUsers:
                 default: false
                 description: Replace the destination's users, roles and passwords
@@ -83,9 +89,9 @@ spec:
               destination:
                 description: The EtcdCluster that replaces it. It must be running
                   and empty, and no other client may write to it. Users and roles
-                  are migrated only with copyUsers. If the source has too many revisions
-                  to replay, its StatefulSet is stopped once, and its volumes are
-                  written.
+                  are migrated with copyUsers, or if it has none and would serve strangers.
+                  If the source has too many revisions to replay, its StatefulSet
+                  is stopped once, and its volumes are written.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
                 x-kubernetes-validations:

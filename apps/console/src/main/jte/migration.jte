@@ -36,7 +36,7 @@
           <div><dt>Catch-up</dt><dd>${migration.estimate()}</dd></div>
         @endif
         <div><dt>Pre-cutover check</dt><dd>${migration.rehearsedMillis().isPresent() ? "passed in " + Formats.seconds(migration.rehearsedMillis().getAsLong() / 1000.0) : "not run yet"}</dd></div>
-        <div><dt>Final check</dt><dd>${migration.proof().map(proof -> proof.equals("HASH_KV") ? "HashKV matches" : "digests match").orElse("not run yet")}</dd></div>
+        <div><dt>Final check</dt><dd>${migration.proof().map(proof -> proof.equals("HASH_KV") ? "HashKV matches" : proof.equals("FAILED") ? "the sides differ" : proof.equals("INCOMPLETE") ? "incomplete" : "digests match").orElse("not run yet")}</dd></div>
         <div><dt>Writes paused for</dt><dd>${migration.writersWaitedMillis().isPresent() ? Formats.seconds(migration.writersWaitedMillis().getAsLong() / 1000.0) : Formats.UNKNOWN}</dd></div>
         @if(migration.cutOver())
           <div><dt>Rollback pause</dt><dd>${migration.rollbackPause()}</dd></div>
@@ -75,7 +75,7 @@
             <section class="card" aria-labelledby="${action.getKey()}-title">
               <h2 id="${action.getKey()}-title">${action.getKey().equals("cutover") ? "Cutover" : "Rollback"}</h2>
               <div class="padded stack">
-                @if(action.getKey().equals("cutover") && migration.cutOver())
+                @if(action.getKey().equals("cutover") && migration.cutOver() && !migration.cutoverFailed())
                   <p>The cutover is done.</p>
                 @elseif(action.getKey().equals("rollback") && !migration.cutOver())
                   <p class="muted">A rollback becomes available after the cutover.</p>

@@ -1,8 +1,14 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -13,12 +19,14 @@ import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.MigrationDirectory.Lock;
+import io.lodestone.migrate.cluster.Strangers;
 import io.lodestone.migrate.follow.HistorySynthesisProgress;
 import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.follow.SnapshotFileBuffer;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.lockstep.HistorySynthesisCheck;
 import io.lodestone.migrate.lockstep.HistorySynthesisOptions;
@@ -43,6 +51,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -69,6 +78,34 @@ public final class ColdMigration {
       return OptionalLong.empty();
     }
 
+    /**
+     * Whether the stopped cluster is known to have had authentication on. Changes nothing. A run
+     * checks the data too, before it writes to the destination.
+     */
+    default boolean isKnownToDemandLogin() throws IOException, InterruptedException {
+      return false;
+    }
+
+    /** Returns a source with these data that also knows its guard and its Raft index. */
+    static Source of(Source data, GuardReader guard, RaftIndexReader index) {
+      return new Source() {
+        @Override
+        public RevisionStream open() throws IOException, InterruptedException {
+          return data.open();
+        }
+
+        @Override
+        public boolean isKnownToDemandLogin() throws IOException, InterruptedException {
+          return guard.read();
+        }
+
+        @Override
+        public OptionalLong lastRaftIndex() throws IOException {
+          return index.read();
+        }
+      };
+    }
+
     /** Returns a source with these data that also knows its Raft index. */
     static Source of(Source data, RaftIndexReader index) {
       return new Source() {
@@ -91,6 +128,12 @@ public final class ColdMigration {
     OptionalLong read() throws IOException;
   }
 
+  /** Supplies {@link Source#isKnownToDemandLogin}. */
+  @FunctionalInterface
+  public interface GuardReader {
+    boolean read() throws IOException, InterruptedException;
+  }
+
   /** Result of a migration. */
   public record Moved(long revision, long compactRevision, int leases, int members) {}
 
@@ -111,11 +154,65 @@ public final class ColdMigration {
    * destination has the hash of the source's rows.
    *
    * @param name of the source, by which a later run recognizes it
+   * @throws HarmNotAcceptedException if the destination would serve strangers, unlike the source
    */
   public Moved run(String name, Source source) throws IOException, InterruptedException {
+    return operation(name, source).run(Consent.NONE).result();
+  }
+
+  /** Returns {@link #run} as an operation, to which a consent can be given. */
+  public Operation<Plan, Moved> operation(String name, Source source) {
+    return new Operation<>() {
+      @Override
+      public Plan plan() throws IOException, InterruptedException {
+        return inspect(source);
+      }
+
+      @Override
+      public Moved act(Plan plan, Consent consent) throws IOException, InterruptedException {
+        return load(name, source, plan, consent);
+      }
+
+      /** Has nothing to add, since the load fails unless every member has the source's hash. */
+      @Override
+      public List<Shortfall> prove(Plan plan, Moved result) {
+        return List.of();
+      }
+    };
+  }
+
+  private Plan inspect(Source source) throws IOException, InterruptedException {
+    MigrationState state = MigrationState.of(directory.entriesIfBegun());
+    requireNotOver(state);
+    Target.Cluster target;
+    try (EtcdConnection destination = EtcdConnection.open(options)) {
+      WaitNotice notice =
+          WaitNotice.start(
+              () -> Optional.of("the checks of the destination at " + options.endpoints()),
+              destination);
+      try (notice) {
+        PreflightCheck.requireNoProblem(
+            new RunningDestinationCheck(Optional.empty(), destination, state.synthesizing())
+                .checks());
+        target = destination.target();
+      }
+    }
+    boolean exposes = Strangers.areServedBy(options) && hasAuthentication(source);
+    return new Plan.Simple(List.of(target), exposes ? List.of(Strangers.harm()) : List.of());
+  }
+
+  private boolean hasAuthentication(Source source) throws IOException, InterruptedException {
+    return Files.exists(directory.coldSource())
+        ? hasAuthentication()
+        : source.isKnownToDemandLogin();
+  }
+
+  private Moved load(String name, Source source, Plan plan, Consent consent)
+      throws IOException, InterruptedException {
     try (Lock lock = directory.lock();
         Journal journal = lock.journal();
-        EtcdConnection destination = EtcdConnection.open(options)) {
+        EtcdConnection destination =
+            EtcdConnection.openTo((Target.Cluster) plan.targets().get(0), options)) {
       begin(journal, name);
       MigrationStateTracker tracker = new MigrationStateTracker(journal, directory, listener);
       WaitNotice notice = WaitNotice.start(tracker::takeNotice, destination);
@@ -136,6 +233,9 @@ public final class ColdMigration {
           }
         }
         if (hasAuthentication()) {
+          if (Strangers.areServedBy(options)) {
+            consent.require(List.of(Strangers.harm()));
+          }
           listener.usersLeftBehind();
           raiseRaftIndex(destination, source, tracker);
         }
@@ -160,12 +260,16 @@ public final class ColdMigration {
     }
   }
 
-  private void begin(Journal journal, String name) throws IOException {
-    if (journal.state().outcome().isPresent()) {
+  private void requireNotOver(MigrationState state) {
+    if (state.outcome().isPresent()) {
       throw new LodestoneException(
               "the migration in " + directory + " is over", "start a new one in another directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
+  }
+
+  private void begin(Journal journal, String name) throws IOException {
+    requireNotOver(journal.state());
     if (journal.state().source().isEmpty()) {
       journal.begin(name);
     } else if (!journal.state().source().get().equals(name)) {

@@ -1,22 +1,26 @@
 package io.lodestone.migrate;
 
-import io.lodestone.api.LodestoneException;
+import io.lodestone.api.HarmNotAcceptedException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Outcome;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.clients.ClientSwitches;
 import io.lodestone.migrate.clients.HookRunner;
 import io.lodestone.migrate.control.EtcdBackend;
 import io.lodestone.migrate.control.MigrationControl;
-import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.control.StepOperation;
 import io.lodestone.migrate.rollback.MergeFiles;
 import io.lodestone.migrate.run.WaitNotice;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves a running cluster to a new one. Move into a cluster that runs and is empty:
@@ -82,7 +86,10 @@ public final class Migration {
     this.directory = new MigrationDirectory(options.directory());
     ClientSwitches clients =
         new ClientSwitches(
-            options, new HookRunner(directory.hooksLog(), Map.of(), options.timeout()), ownSwitch);
+            options,
+            new HookRunner(directory.hooksLog(), Map.of(), options.timeout())
+                .in(options.commandDirectory()),
+            ownSwitch);
     this.control =
         new MigrationControl(
             clients,
@@ -140,6 +147,7 @@ public final class Migration {
    * with a message for the operator; the source then accepts writes, unless the cutover had begun.
    * From then on, a failed step or a full disk does not end the run.
    *
+   * @throws HarmNotAcceptedException unless {@link MigrationBuilder#accept} covers each harm
    * @throws PreflightException if the migration cannot succeed
    * @throws VerificationException if both sides cannot be proved equal
    * @throws UnavailableException if a cluster cannot be reached
@@ -150,13 +158,30 @@ public final class Migration {
    * @throws InterruptedException if the thread is interrupted; another run continues
    */
   public void run() throws IOException, InterruptedException {
-    try {
-      control.run();
-    } catch (SourceFencedException e) {
-      throw e; // Writers are still blocked, which an interrupt must not hide.
-    } catch (IOException | RuntimeException e) {
-      Interrupts.throwIfInterrupted(e);
-      throw e;
+    perform(MigrationStep.RUN);
+  }
+
+  /**
+   * Returns a step as an operation, whose plan names the clusters and the harms, and whose outcome
+   * has the shortfalls. The other methods run these with the consent of the options.
+   */
+  public Operation<Plan, MigrationReport> operation(MigrationStep step) {
+    return new StepOperation(options, control, step);
+  }
+
+  /** Returns the work that has failed, was skipped, or is not proved. Asks no cluster. */
+  public List<Shortfall> shortfalls() throws IOException {
+    return directory.shortfalls();
+  }
+
+  private void perform(MigrationStep step) throws IOException, InterruptedException {
+    Outcome<MigrationReport> outcome = operation(step).run(options.consent());
+    for (Shortfall shortfall : outcome.shortfalls()) {
+      LoggerFactory.getLogger(Migration.class)
+          .atError()
+          .addKeyValue("reason", shortfall.description())
+          .addKeyValue("hint", shortfall.hint())
+          .log("the migration has left work undone");
     }
   }
 
@@ -186,15 +211,12 @@ public final class Migration {
    * if there is none.
    */
   public void cutOver() throws IOException, InterruptedException {
-    control.cutOver();
+    perform(MigrationStep.CUT_OVER);
   }
 
   /** Like {@link #cutOver}, but fails if no other process runs the migration. */
   public void requestCutover() throws IOException, InterruptedException {
-    if (!control.tryRequest(MigrationRequest.CUTOVER)) {
-      throw new LodestoneException("no process is running the migration", "start the migration")
-          .remediedBy(MigrationRemedy.RUN);
-    }
+    perform(MigrationStep.REQUEST_CUTOVER);
   }
 
   /**
@@ -202,7 +224,7 @@ public final class Migration {
    * has begun.
    */
   public void abort() throws IOException, InterruptedException {
-    control.abort();
+    perform(MigrationStep.ABORT);
   }
 
   /**
@@ -212,7 +234,7 @@ public final class Migration {
    * process runs the migration, this one waits until no client renews a lease at the destination.
    */
   public void rollback() throws IOException, InterruptedException {
-    control.rollBack(MigrationRequest.ROLLBACK);
+    perform(MigrationStep.ROLLBACK);
   }
 
   /**
@@ -223,16 +245,21 @@ public final class Migration {
    * @return a report of the merged changes; empty if no merge was needed
    */
   public Optional<MergeReport> rollbackMerging() throws IOException, InterruptedException {
-    control.rollBack(MigrationRequest.MERGE);
+    perform(MigrationStep.ROLLBACK_MERGING);
+    return mergeReport();
+  }
+
+  /** Returns what a merging rollback has changed; empty if there was no merge. */
+  public Optional<MergeReport> mergeReport() throws IOException {
     return new MergeFiles(options.directory()).readReport();
   }
 
   /**
    * Ends the migration, and retires the source if the options say how. Refused while clients renew
-   * leases on the side that was left.
+   * leases or watch keys on the side that was left.
    */
   public void finish() throws IOException, InterruptedException {
-    control.finish(MigrationRequest.FINISH);
+    perform(MigrationStep.FINISH);
   }
 
   /**
@@ -240,6 +267,6 @@ public final class Migration {
    * leases that then expire.
    */
   public void forceFinish() throws IOException, InterruptedException {
-    control.finish(MigrationRequest.FORCE_FINISH);
+    perform(MigrationStep.FORCE_FINISH);
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.member.ClusterSpec;
@@ -46,6 +47,9 @@ public final class MigrationBuilder {
   private MigrationMethod method = MigrationStrategy.DEFAULT.method();
   private HashTiming hashTiming = MigrationStrategy.DEFAULT.hashTiming();
   private boolean copyUsers;
+  private boolean keepsUsers;
+  private Consent consent = Consent.NONE;
+  private Optional<Path> commandDirectory = Optional.empty();
   private Optional<TlsOptions> peerTls = Optional.empty();
   private List<MemberSpec> newMembers = List.of();
   private Optional<MemberHosts> hosts = Optional.empty();
@@ -82,6 +86,9 @@ public final class MigrationBuilder {
     pollInterval = options.pollInterval();
     leaseGrace = options.leaseGrace();
     proxies = options.proxies();
+    consent = options.consent();
+    keepsUsers = options.keepsUsers();
+    commandDirectory = options.commandDirectory();
   }
 
   /** Sets where the journal is kept. A later run with the same directory continues this one. */
@@ -115,8 +122,8 @@ public final class MigrationBuilder {
   }
 
   /**
-   * Fills a destination that runs and is empty through its API. Users and roles are copied only
-   * with {@link #copyUsers}.
+   * Fills a destination that runs and is empty through its API. Users and roles are copied with
+   * {@link #copyUsers}, or if the destination has none and would otherwise serve strangers.
    */
   @CanIgnoreReturnValue
   public MigrationBuilder toRunning() {
@@ -207,6 +214,30 @@ public final class MigrationBuilder {
   @CanIgnoreReturnValue
   public MigrationBuilder lateSeed() {
     lateSeed = true;
+    return this;
+  }
+
+  /**
+   * Leaves the users of a running destination alone, even if it then serves strangers. That harm
+   * must still be accepted.
+   */
+  @CanIgnoreReturnValue
+  public MigrationBuilder keepUsers() {
+    keepsUsers = true;
+    return this;
+  }
+
+  /** Lets the migration go on despite these harms. */
+  @CanIgnoreReturnValue
+  public MigrationBuilder accept(Consent harms) {
+    consent = harms;
+    return this;
+  }
+
+  /** Sets the working directory of the shell commands. */
+  @CanIgnoreReturnValue
+  public MigrationBuilder commandDirectory(Path folder) {
+    commandDirectory = Optional.of(folder);
     return this;
   }
 
@@ -343,6 +374,9 @@ public final class MigrationBuilder {
             hosts,
             retireCommand,
             retirement,
-            machines));
+            machines),
+        consent,
+        keepsUsers,
+        commandDirectory);
   }
 }

@@ -2,12 +2,16 @@ package io.lodestone.migrate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Shortfalls;
 import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.ActivityFile;
@@ -42,6 +46,8 @@ import java.util.Optional;
  * status.json        the progress that this process has written last
  * cutover.request    another process asks for the cutover
  * abort.request      another process asks to abort the migration
+ * accept-*.request   another process accepts this harm
+ * rollback.result    why a repeated rollback command has failed; empty once it has succeeded
  * source.db          the source's data in a cold migration
  * revoked-roles      the permissions of the source's roles before writes were stopped
  * hooks.log          the output of the user's commands
@@ -150,6 +156,68 @@ public final class MigrationDirectory {
     Files.write(path.resolve(request.fileName()), new byte[0]);
   }
 
+  /** Tells the run that is under way which harms are accepted. A new run drops that. */
+  public void accept(Consent consent) throws IOException {
+    for (Harm.Kind kind : consent.accepted()) {
+      Files.write(acceptance(kind), new byte[0]);
+    }
+  }
+
+  /** Adds the harms that other processes have accepted. */
+  public Consent withAccepted(Consent own) {
+    Consent all = own;
+    for (Harm.Kind kind : Harm.Kind.values()) {
+      all = Files.exists(acceptance(kind)) ? all.and(kind) : all;
+    }
+    return all;
+  }
+
+  private Path acceptance(Harm.Kind kind) {
+    return path.resolve("accept-" + kind.label() + ".request");
+  }
+
+  /**
+   * Stores the result of a rollback command that has run without the lock, and so cannot be
+   * journaled.
+   *
+   * @param failure empty if it has succeeded
+   */
+  public void recordRollbackCommand(Optional<String> failure) throws IOException {
+    Path temporary = Files.writeString(path.resolve("rollback.result.new"), failure.orElse(""));
+    Files.move(temporary, rollbackResult(), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private Path rollbackResult() {
+    return path.resolve("rollback.result");
+  }
+
+  /** Why the clients were not sent back after a rollback; empty once they were. */
+  public Optional<String> failedRollbackCommand() throws IOException {
+    return Files.exists(rollbackResult())
+        ? Optional.of(Files.readString(rollbackResult())).filter(reason -> !reason.isEmpty())
+        : Shortfalls.failedRollbackCommand(entriesIfBegun());
+  }
+
+  /** Why the clients were not sent to the side that takes the writes; empty once they were. */
+  public Optional<Shortfall> failedSwitch() throws IOException {
+    Optional<Shortfall> back =
+        failedRollbackCommand()
+            .map(
+                reason ->
+                    new Shortfall(
+                        "the clients were not sent back to the source: " + reason,
+                        "fix the cause, then roll back again, which repeats that step",
+                        MigrationRemedy.ROLLBACK));
+    return back.isPresent() ? back : Shortfalls.failedCutoverCommand(entriesIfBegun());
+  }
+
+  /** Returns the work that has failed, was skipped, or is not proved. */
+  public List<Shortfall> shortfalls() throws IOException {
+    List<Shortfall> all = new ArrayList<>(Shortfalls.of(entriesIfBegun()));
+    failedSwitch().ifPresent(all::add);
+    return all;
+  }
+
   public boolean isAsked(MigrationRequest request) {
     return Files.exists(path.resolve(request.fileName()));
   }
@@ -211,6 +279,9 @@ public final class MigrationDirectory {
   public void clearRequests() throws IOException {
     for (MigrationRequest request : MigrationRequest.values()) {
       Files.deleteIfExists(path.resolve(request.fileName()));
+    }
+    for (Harm.Kind kind : Harm.Kind.values()) {
+      Files.deleteIfExists(acceptance(kind));
     }
   }
 

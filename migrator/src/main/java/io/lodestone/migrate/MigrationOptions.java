@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,10 @@ import java.util.Optional;
  *     have to find the destination; then each lease gets its granted TTL
  * @param proxies the proxies that hold the clients' writes at a cutover, and are then switched
  * @param strategy how the data are moved and proved
+ * @param consent the harms that the migration may cause
+ * @param keepsUsers whether a running destination must not get the source's users, not even to keep
+ *     strangers out
+ * @param commandDirectory where the user's commands run; if empty, in this process's directory
  */
 public record MigrationOptions(
     ClientOptions source,
@@ -42,7 +47,10 @@ public record MigrationOptions(
     Duration pollInterval,
     Duration leaseGrace,
     Optional<ProxyFleet> proxies,
-    MigrationStrategy strategy) {
+    MigrationStrategy strategy,
+    Consent consent,
+    boolean keepsUsers,
+    Optional<Path> commandDirectory) {
 
   public MigrationOptions {
     if (lateSeed && (seed.isEmpty() || fence == FenceKind.AUTH)) {
@@ -50,6 +58,42 @@ public record MigrationOptions(
           "a late seed needs a data directory to write, and a fence that does not change"
               + " users and roles");
     }
+  }
+
+  /** The options of a migration that accepts no harm. */
+  public MigrationOptions(
+      ClientOptions source,
+      ClientOptions destination,
+      Path directory,
+      Optional<DestinationSeed> seed,
+      boolean lateSeed,
+      FenceKind fence,
+      Hooks hooks,
+      boolean cutoverWhenSteady,
+      boolean keepWayBack,
+      Duration timeout,
+      Duration pollInterval,
+      Duration leaseGrace,
+      Optional<ProxyFleet> proxies,
+      MigrationStrategy strategy) {
+    this(
+        source,
+        destination,
+        directory,
+        seed,
+        lateSeed,
+        fence,
+        hooks,
+        cutoverWhenSteady,
+        keepWayBack,
+        timeout,
+        pollInterval,
+        leaseGrace,
+        proxies,
+        strategy,
+        Consent.NONE,
+        false,
+        Optional.empty());
   }
 
   /** The options of a migration with the default strategy. */
@@ -112,6 +156,11 @@ public record MigrationOptions(
         pollInterval,
         leaseGrace,
         Optional.empty());
+  }
+
+  /** Whether the destination runs already, and is filled through its API. */
+  public boolean fillsRunningCluster() {
+    return seed.isEmpty() && strategy.method() != MigrationMethod.BY_MEMBERS;
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
@@ -14,6 +15,7 @@ import io.lodestone.migrate.copy.KeyMapping;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.SecuredEtcd;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,7 +37,7 @@ final class CopyAccessTest {
   }
 
   private static KeyCopyReport once(ClientOptions from, ClientOptions to)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     KeyCopyOptions options =
         new KeyCopyOptions(
             from,
@@ -47,7 +49,7 @@ final class CopyAccessTest {
             true,
             false,
             TIMEOUT);
-    return new KeyCopy(options, report -> {}).run();
+    return new KeyCopy(options, report -> {}).run(Consent.NONE).result();
   }
 
   @Test

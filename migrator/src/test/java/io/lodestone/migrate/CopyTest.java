@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
@@ -26,6 +27,7 @@ import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.Workload;
 import io.lodestone.testkit.SecuredEtcd;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -121,8 +123,8 @@ final class CopyTest {
           CompletableFuture.supplyAsync(
               () -> {
                 try {
-                  return copy.run();
-                } catch (InterruptedException e) {
+                  return copy.run(Consent.NONE).result();
+                } catch (IOException | InterruptedException e) {
                   throw new CompletionException(e);
                 }
               },
@@ -223,8 +225,8 @@ final class CopyTest {
   }
 
   private static KeyCopyReport run(KeyCopyOptions options, Consumer<KeyCopyReport> progress)
-      throws InterruptedException {
-    return new KeyCopy(options, progress).run();
+      throws IOException, InterruptedException {
+    return new KeyCopy(options, progress).run(Consent.NONE).result();
   }
 
   @Test

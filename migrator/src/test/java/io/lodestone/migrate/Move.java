@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -46,6 +48,11 @@ final class Move implements AutoCloseable {
   private static final long HASHED_REVISIONS = 400;
 
   static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  /** Most tests move leases through the API, or go on watching the side that was left. */
+  static final Consent ACCEPTED =
+      Consent.to(Harm.Kind.TWO_LOCK_HOLDERS, Harm.Kind.CLIENTS_LEFT_BEHIND);
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final String TOKEN = "moved";
 
@@ -252,19 +259,21 @@ final class Move implements AutoCloseable {
       Optional<DestinationSeed> seed,
       boolean late,
       boolean cutover) {
-    return new MigrationOptions(
-        Secured.withPassword(from),
-        Secured.withPassword(to),
-        directory,
-        seed,
-        late,
-        FenceKind.ALARM,
-        MigrationOptions.Hooks.NONE,
-        cutover,
-        false,
-        TIMEOUT,
-        POLL_INTERVAL,
-        Duration.ZERO);
+    MigrationOptions options =
+        new MigrationOptions(
+            Secured.withPassword(from),
+            Secured.withPassword(to),
+            directory,
+            seed,
+            late,
+            FenceKind.ALARM,
+            MigrationOptions.Hooks.NONE,
+            cutover,
+            false,
+            TIMEOUT,
+            POLL_INTERVAL,
+            Duration.ZERO);
+    return Migration.builder(options).accept(ACCEPTED).options();
   }
 
   Migration migration(boolean cutover) {
@@ -282,7 +291,10 @@ final class Move implements AutoCloseable {
             TIMEOUT,
             POLL_INTERVAL,
             Duration.ZERO);
-    return tuning.apply(Migration.builder(options)).listener(new Listener()).build();
+    return tuning
+        .apply(Migration.builder(options).accept(ACCEPTED))
+        .listener(new Listener())
+        .build();
   }
 
   private final class Listener implements MigrationListener {

@@ -62,6 +62,7 @@ final class RandomKillsTest {
                 Secured.withPassword(Splitter.on(',').splitToList(arguments[1])))
             .directory(Path.of(arguments[3]))
             .leaseGrace(Duration.ZERO)
+            .accept(Move.ACCEPTED)
             .cutoverWhenSteady();
     NewEtcdDirectories seed = Move.seed(peerUrls, Path.of(arguments[4]));
     if (arguments[4].startsWith("sh ")) {

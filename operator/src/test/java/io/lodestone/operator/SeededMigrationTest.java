@@ -153,7 +153,8 @@ final class SeededMigrationTest {
       holder.keep(new LeaseId(Long.parseUnsignedLong(lease, 16)));
       holder.start();
       String ending = putLeased("session", "600");
-      declareMigration("moved", "dryRun: true, copyUsers: true, leaseGrace: 1s");
+      declareMigration(
+          "moved", "dryRun: true, copyUsers: true, leaseGrace: 1s, accept: [two-lock-holders]");
       ChildProcess worker = startWorker("moved");
       awaitReason("moved", "Planned");
       assertThat(migration("moved").getStatus().plan)

@@ -3,6 +3,8 @@ package io.lodestone.relocation;
 import com.google.common.base.Enums;
 import com.google.common.net.HostAndPort;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.ClusterLogin;
 import io.lodestone.etcdfile.member.ClusterSpec;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -203,13 +206,17 @@ public record MigrationSpec(
       Optional<Path> directory,
       Optional<Duration> timeout,
       Optional<Duration> pollInterval,
-      Optional<InetSocketAddress> listen) {
+      Optional<InetSocketAddress> listen,
+      Consent accept) {
     private static Run read(SettingsGroup group) {
       return new Run(
           path(group, "dir"),
           group.value(group.either("timeout", "patience"), Durations::positive),
           group.value(group.either("poll-interval", "look-interval"), Durations::positive),
-          group.value("listen", ListenAddress::parse));
+          group.value("listen", ListenAddress::parse),
+          new Consent(
+              Set.copyOf(
+                  group.values("accept", Run::harms).stream().flatMap(List::stream).toList())));
     }
 
     private void write(Settings to) {
@@ -218,7 +225,12 @@ public record MigrationSpec(
           .put("poll-interval", pollInterval.map(Durations::text))
           .put(
               "listen",
-              listen.map(at -> HostAndPort.fromParts(at.getHostString(), at.getPort()).toString()));
+              listen.map(at -> HostAndPort.fromParts(at.getHostString(), at.getPort()).toString()))
+          .put("accept", accept.accepted().stream().sorted().map(Harm.Kind::label).toList());
+    }
+
+    private static List<Harm.Kind> harms(String text) {
+      return Lists.parse(text).stream().map(label -> constant(Harm.Kind.class, label)).toList();
     }
 
     public Path directoryOrDefault() {

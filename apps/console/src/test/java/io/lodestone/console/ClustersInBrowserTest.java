@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.ClientOptions;
@@ -516,19 +518,24 @@ final class ClustersInBrowserTest {
   }
 
   private static MigrationOptions migration(Stage stage, String from, String to) {
-    return new MigrationOptions(
-        ClientOptions.of(from),
-        ClientOptions.of(to),
-        stage.path("migration"),
-        Optional.empty(),
-        false,
-        FenceKind.ALARM,
-        MigrationOptions.Hooks.NONE,
-        false,
-        true,
-        Stage.PATIENCE,
-        Duration.ofMillis(200),
-        Duration.ofSeconds(1));
+    MigrationOptions options =
+        new MigrationOptions(
+            ClientOptions.of(from),
+            ClientOptions.of(to),
+            stage.path("migration"),
+            Optional.empty(),
+            false,
+            FenceKind.ALARM,
+            MigrationOptions.Hooks.NONE,
+            false,
+            true,
+            Stage.PATIENCE,
+            Duration.ofMillis(200),
+            Duration.ofSeconds(1));
+    // The console and the replica go on watching the source.
+    return Migration.builder(options)
+        .accept(Consent.to(Harm.Kind.TWO_LOCK_HOLDERS, Harm.Kind.CLIENTS_LEFT_BEHIND))
+        .options();
   }
 
   private static String startReplica(Stage stage, String source) {

@@ -20,9 +20,16 @@ public final class HookRunner {
   private final Path log;
   private final Map<String, String> environment;
   private final Duration timeout;
+  private final Optional<Path> directory;
   private final Map<String, HookShell> prepared = new ConcurrentHashMap<>();
 
   public HookRunner(Path log, Map<String, String> environment, Duration timeout) {
+    this(log, environment, timeout, Optional.empty());
+  }
+
+  private HookRunner(
+      Path log, Map<String, String> environment, Duration timeout, Optional<Path> directory) {
+    this.directory = directory;
     this.log = log;
     this.environment = environment;
     this.timeout = timeout;
@@ -39,7 +46,12 @@ public final class HookRunner {
 
   /** The same runner with these variables in the commands' environment. */
   public HookRunner with(Map<String, String> variables) {
-    return new HookRunner(log, variables, timeout);
+    return new HookRunner(log, variables, timeout, directory);
+  }
+
+  /** The same runner with this working directory; if it is empty, with that of this process. */
+  public HookRunner in(Optional<Path> folder) {
+    return new HookRunner(log, environment, timeout, folder);
   }
 
   /** Runs the command, if there is one. Fails if the command fails or takes too long. */
@@ -85,7 +97,7 @@ public final class HookRunner {
       }
       return waiting;
     }
-    HookShell shell = HookShell.start(UMASK + command, environment, log);
+    HookShell shell = HookShell.start(UMASK + command, environment, directory, log);
     shell.process().getOutputStream().close();
     return shell;
   }
@@ -95,7 +107,8 @@ public final class HookRunner {
     endPrepared();
     if (command.isPresent()) {
       prepared.put(
-          command.get(), HookShell.start(AWAIT_LINE + UMASK + command.get(), environment, log));
+          command.get(),
+          HookShell.start(AWAIT_LINE + UMASK + command.get(), environment, directory, log));
     }
   }
 

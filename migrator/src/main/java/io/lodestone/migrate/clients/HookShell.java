@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -29,10 +30,12 @@ record HookShell(Process process, Process logWriter) {
   /** A daemon can keep the pipe open for good, so the wait for the log has a limit. */
   private static final long LOG_WAIT_MILLIS = 1_000;
 
-  static HookShell start(String script, Map<String, String> environment, Path log)
+  static HookShell start(
+      String script, Map<String, String> environment, Optional<Path> directory, Path log)
       throws IOException {
     ProcessBuilder shell = inNewSession("/bin/sh", "-c", script).redirectErrorStream(true);
     shell.environment().putAll(environment);
+    directory.ifPresent(folder -> shell.directory(folder.toFile()));
     ProcessBuilder writer =
         inNewSession("tee", "-a", log.toAbsolutePath().toString())
             .redirectOutput(Redirect.DISCARD)

@@ -48,6 +48,16 @@ public interface LeaseChannel extends AutoCloseable {
   /** How much clients use the cluster. Empty if no member has served metrics. */
   Optional<RemainingClients.Traffic> traffic();
 
+  /** Who watches keys at the cluster. Empty if its members cannot tell. */
+  default Optional<RemainingClients.Connections> watchers() {
+    return Optional.empty();
+  }
+
+  /** Why {@link #watchers} may lack some. */
+  default Optional<String> metricsError() {
+    return Optional.empty();
+  }
+
   /** Whether a client has a stream for renewals open. Also true while that is unknown. */
   boolean hasRenewalStreams();
 

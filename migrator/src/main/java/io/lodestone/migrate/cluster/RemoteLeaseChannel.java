@@ -162,6 +162,16 @@ final class RemoteLeaseChannel implements LeaseChannel {
   }
 
   @Override
+  public Optional<RemainingClients.Connections> watchers() {
+    return Optional.of(meter.watchers());
+  }
+
+  @Override
+  public Optional<String> metricsError() {
+    return meter.error();
+  }
+
+  @Override
   public boolean hasRenewalStreams() {
     return meter.hasKeepAliveStreams() || meter.error().isPresent();
   }

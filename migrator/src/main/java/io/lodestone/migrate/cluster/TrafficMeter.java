@@ -1,6 +1,7 @@
 package io.lodestone.migrate.cluster;
 
 import io.lodestone.api.FailureText;
+import io.lodestone.api.Quantities;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.MetricsScraper;
@@ -32,6 +33,7 @@ public final class TrafficMeter implements AutoCloseable {
   /** Rates cover so many samples, since a client may call only every ten seconds. */
   private static final int WINDOW = 7;
 
+  private static final String NOT_MEASURED = "its metrics have not been read yet";
   private static final String KEEP_ALIVE = "grpc_method=\"LeaseKeepAlive\"";
   private static final String KV = "grpc_service=\"etcdserverpb.KV\"";
   private static final String STARTED = "grpc_server_started_total";
@@ -51,6 +53,8 @@ public final class TrafficMeter implements AutoCloseable {
   private volatile Optional<Instant> lastRenewal = Optional.empty();
   private volatile Optional<String> error = Optional.empty();
   private volatile boolean measured;
+  private volatile RemainingClients.Connections watchers =
+      new RemainingClients.Connections(Instant.now(), List.of(), Optional.of(NOT_MEASURED));
   private volatile Duration silence = Duration.ZERO;
 
   /** No renewal was received after this time. Confined to the timer's thread. */
@@ -74,6 +78,11 @@ public final class TrafficMeter implements AutoCloseable {
   /** Empty if no member serves metrics. */
   public Optional<RemainingClients.Traffic> traffic() {
     return traffic;
+  }
+
+  /** The watchers of the members whose metrics were read. {@link #error} tells of the others. */
+  RemainingClients.Connections watchers() {
+    return watchers;
   }
 
   /** Whether a client has a stream for renewals open. True until the first measurement. */
@@ -134,6 +143,12 @@ public final class TrafficMeter implements AutoCloseable {
                     streams,
                     perSecond(Sample::requests),
                     perSecond(Sample::refused)));
+    long watching = sum(lines, "etcd_debugging_mvcc_watcher_total", "");
+    watchers =
+        new RemainingClients.Connections(
+            at,
+            watching > 0 ? List.of(Quantities.count(watching, "watcher")) : List.of(),
+            Optional.empty());
     measured = true;
   }
 

@@ -225,13 +225,11 @@ final class AfterCutover {
                 e)
             .remediedBy(MigrationRemedy.CUTOVER, MigrationRemedy.ROLLBACK);
       }
-      LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("finishing without the cutover command");
+      tracker.leaveUndone("the clients were not sent to the destination: " + FailureText.reason(e));
     } finally {
       beginGrace();
     }
-    tracker.recordResult(Event.OPENED, Map.of());
+    tracker.recordResult(Event.OPENED, tracker.withUndone(Map.of()));
     tracker.opened(run.options().leaseGrace());
   }
 
@@ -350,6 +348,13 @@ final class AfterCutover {
     if (request.isEmpty()
         && tracker.stage() == Stage.SWITCHED
         && tracker.isAsked(MigrationRequest.CUTOVER)) {
+      tracker.refuse(MigrationRequest.CUTOVER, facts);
+    }
+    // The journal must show a failed cutover command, also if nobody has sent a request.
+    if (request.isEmpty()
+        && tracker.stage() == Stage.SWITCHING
+        && blocked.equals(Optional.of(Stage.SWITCHING))
+        && !tracker.isAsked(MigrationRequest.CUTOVER)) {
       tracker.refuse(MigrationRequest.CUTOVER, facts);
     }
   }

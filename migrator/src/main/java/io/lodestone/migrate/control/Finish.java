@@ -32,7 +32,7 @@ record Finish(RunContext run, Transition transition) {
     if (tracker.stage() == Stage.RETURNED) {
       transition.end(forced);
       tracker.enter(Phase.DONE);
-      tracker.recordResult(Event.CLIENTS_LEFT, Map.of());
+      tracker.recordResult(Event.CLIENTS_LEFT, tracker.withUndone(Map.of()));
     } else if (unproved.isEmpty()) {
       if (!forced) {
         run.clients().requireAtDestination();
@@ -43,7 +43,8 @@ record Finish(RunContext run, Transition transition) {
       }
       transition.end(forced);
       tracker.enter(Phase.DONE);
-      tracker.recordResult(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
+      tracker.recordResult(
+          Event.ENDED, tracker.withUndone(Map.of("outcome", MigrationOutcome.DONE.name())));
     } else if (!requested) {
       transition.end(false); // The run ends with the failure, and keeps the source.
     }

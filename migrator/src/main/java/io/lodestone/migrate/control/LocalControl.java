@@ -1,5 +1,6 @@
 package io.lodestone.migrate.control;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
@@ -43,6 +44,7 @@ final class LocalControl {
   private final Scheduler scheduler;
   private volatile Optional<MigrationStateTracker> running = Optional.empty();
   private volatile boolean stopped;
+  private volatile Consent consent = Consent.NONE;
 
   private interface Work {
     void run(RunContext run, Backend backend) throws IOException, InterruptedException;
@@ -92,6 +94,10 @@ final class LocalControl {
         });
   }
 
+  void accept(Consent given) {
+    consent = given;
+  }
+
   void stop() {
     stopped = true;
     running.ifPresent(MigrationStateTracker::stop);
@@ -108,6 +114,7 @@ final class LocalControl {
         journal.reserveSpace();
         MigrationStateTracker tracker =
             new MigrationStateTracker(journal, directory, listener, scheduler);
+        tracker.accept(consent);
         running = Optional.of(tracker);
         ActivityReporter reporter =
             ActivityReporter.start(tracker, options.directory(), backend::lastError);

@@ -1,5 +1,7 @@
 package io.lodestone.migrate.control;
 
+import io.lodestone.api.Consent;
+import io.lodestone.api.FailureText;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.LiveSide;
 import io.lodestone.migrate.MigrationDirectory;
@@ -8,9 +10,9 @@ import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.clients.ClientSwitches;
-import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Lifecycle;
 import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Shortfalls;
 import io.lodestone.migrate.journal.Stage;
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +33,7 @@ public final class MigrationControl {
   private final LocalControl local;
   private final RemoteControl remote;
   private volatile boolean stopped;
+  private volatile Consent consent = Consent.NONE;
 
   /**
    * @param clients has the migration's options
@@ -63,6 +66,12 @@ public final class MigrationControl {
     local.run(options.cutoverWhenSteady());
   }
 
+  /** Sets the harms that the following commands accept. */
+  public void accept(Consent given) {
+    consent = given;
+    local.accept(given);
+  }
+
   public void stop() {
     stopped = true;
     local.stop();
@@ -76,7 +85,7 @@ public final class MigrationControl {
 
   /** Asks another process. Returns false if none runs the migration. */
   public boolean tryRequest(MigrationRequest request) throws IOException, InterruptedException {
-    return remote.tryRequest(request, () -> stopped);
+    return remote.tryRequest(request, consent, () -> stopped);
   }
 
   public void abort() throws IOException, InterruptedException {
@@ -105,13 +114,23 @@ public final class MigrationControl {
     // The other process may have no rollback command, or its command may have failed.
     if (directory.entries().stream()
         .noneMatch(entry -> clients.fingerprint().equals(entry.facts().get("switch")))) {
-      clients.toSource();
+      sendClientsBack();
     }
   }
 
+  private void sendClientsBack() throws IOException, InterruptedException {
+    try {
+      clients.toSource();
+    } catch (IOException | RuntimeException e) {
+      directory.recordRollbackCommand(Optional.of(FailureText.reason(e)));
+      throw e;
+    }
+    directory.recordRollbackCommand(Optional.empty());
+  }
+
   private boolean hasRollbackCommandFailed() throws IOException {
-    return directory.entriesIfBegun().stream()
-        .anyMatch(entry -> entry.event() == Event.RETURNED && entry.facts().containsKey("message"));
+    return Shortfalls.failedRollbackCommand(directory.entriesIfBegun()).isPresent()
+        || directory.failedRollbackCommand().isPresent();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.lodestone.migrate.control;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
@@ -42,7 +43,7 @@ record RemoteControl(
    * @param stopped whether to stop waiting; the other process then goes on
    * @return false if there is no such process, or if it has died without an answer
    */
-  boolean tryRequest(MigrationRequest request, BooleanSupplier stopped)
+  boolean tryRequest(MigrationRequest request, Consent consent, BooleanSupplier stopped)
       throws IOException, InterruptedException {
     if (!isRunning()) {
       return false;
@@ -66,6 +67,7 @@ record RemoteControl(
         throw new StoppedException("stopped waiting; the process that runs the migration goes on");
       }
       if (!pending) {
+        directory.accept(consent);
         directory.ask(request); // also if a run that was just starting has dropped it
       }
       if (notice.hasPassed()) {

@@ -1,12 +1,17 @@
 package io.lodestone.migrate.copy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
 import io.lodestone.api.Quantities;
+import io.lodestone.api.Shortfall;
 import io.lodestone.api.StoreException;
+import io.lodestone.api.Target;
 import io.lodestone.api.etcdserverpb.WatchResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -14,6 +19,7 @@ import io.lodestone.client.KeyspaceWatch;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.compare.KeyPages;
+import io.lodestone.migrate.cluster.Strangers;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.WaitNotice;
 import java.time.Duration;
@@ -33,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * necessary, for example if the source has compacted changes after the checkpoint. Used once;
  * {@link #stop} may be called from any thread.
  */
-public final class KeyCopy {
+public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
   private static final Logger log = LoggerFactory.getLogger(KeyCopy.class);
   private static final Duration BEGIN_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration WAIT = Duration.ofMillis(250);
@@ -72,10 +78,39 @@ public final class KeyCopy {
     this.calls = new RetryingCalls(options.timeout());
   }
 
-  /** Copies until it is stopped or, if only one pass was requested, until both sides are equal. */
-  public KeyCopyReport run() throws InterruptedException {
+  @Override
+  public Plan plan() {
     try (EtcdConnection from = EtcdConnection.open(options.source());
-        EtcdConnection to = EtcdConnection.open(options.destination());
+        EtcdConnection to = EtcdConnection.open(options.destination())) {
+      WaitNotice notice =
+          WaitNotice.start(
+              () -> Optional.of("answers from " + from.endpoints() + " and " + to.endpoints()),
+              from,
+              to);
+      try (notice) {
+        long unused = from.clusterId(); // An outage must not look like a guard.
+        return new Plan.Simple(
+            List.of(to.target()),
+            Strangers.gainAccess(options.source(), options.destination())
+                ? List.of(Strangers.harm())
+                : List.of());
+      }
+    }
+  }
+
+  @Override
+  public List<Shortfall> prove(Plan plan, KeyCopyReport result) {
+    return options.once() && (bases == 0 || !writes.checkpoint().complete())
+        ? List.of(new Shortfall("the copy was stopped before it had all keys", "run it again"))
+        : List.of();
+  }
+
+  /** Copies until it is stopped or, if only one pass was requested, until both sides are equal. */
+  @Override
+  public KeyCopyReport act(Plan plan, Consent consent) throws InterruptedException {
+    try (EtcdConnection from = EtcdConnection.open(options.source());
+        EtcdConnection to =
+            EtcdConnection.openTo((Target.Cluster) plan.targets().get(0), options.destination());
         CopiedLeases copied = new CopiedLeases(from, to, calls)) {
       source = from;
       destination = to;

@@ -1,11 +1,13 @@
 package io.lodestone.migrate.cutover;
 
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.MigrationStrategy;
 import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.VerificationException;
 import io.lodestone.migrate.cluster.LeaseChannel;
@@ -97,7 +99,7 @@ public final class ClusterTransition implements Transition, Closeable {
               ? Optional.of(new RollbackRecording(run, data, guard))
               : Optional.empty();
       parts = Optional.of(new Parts(guard, recording, new StatusAfterCutover(run, guard)));
-      tracker.showClients(guard::clientsIfSwitched);
+      tracker.showClients(() -> guard.clientsIfSwitched().map(seen -> withWatchers(seen, guard)));
       tracker.showWarnings(
           () -> Stream.concat(comparison.warning().stream(), guard.warnings().stream()).toList());
       guard.start();
@@ -238,14 +240,34 @@ public final class ClusterTransition implements Transition, Closeable {
 
   @Override
   public RemainingClients clients() {
-    return guard().clients();
+    return withWatchers(guard().clients(), guard());
+  }
+
+  /** Leases are named first, since they are the greater risk. */
+  private RemainingClients withWatchers(RemainingClients clients, LeaseGuard guard) {
+    return clients.haveLeft() && awaitsWatchers(clients)
+        ? guard.watchers().map(clients::with).orElse(clients)
+        : clients;
+  }
+
+  /** Watchers need not leave by themselves if the migration ends by stopping their side. */
+  private boolean awaitsWatchers(RemainingClients clients) {
+    MigrationStrategy strategy = run.options().strategy();
+    boolean retires =
+        clients.side().equals("source")
+            ? strategy.retiresSource()
+            : strategy.machines().isPresent();
+    return !retires && !tracker.consent().covers(Harm.Kind.CLIENTS_LEFT_BEHIND);
   }
 
   @Override
   public String adviceOnRemainingClients() {
     return "move these clients off the "
         + clients().side()
-        + " first; if you finish anyway, a lock can get two holders";
+        + " first, backup agents too; if you finish anyway, "
+        + (clients().connections().isPresent()
+            ? "they are served old values"
+            : "a lock can get two holders");
   }
 
   @Override
@@ -302,7 +324,18 @@ public final class ClusterTransition implements Transition, Closeable {
 
   @Override
   public void end(boolean forced) throws IOException, InterruptedException {
-    RemainingClients clients = clients();
+    RemainingClients clients = guard().clients();
+    if (!forced && awaitsWatchers(clients)) {
+      guard()
+          .metricsError()
+          .ifPresent(
+              reason ->
+                  tracker.leaveUndone(
+                      "nobody has checked that all watchers have left the "
+                          + clients.side()
+                          + ": "
+                          + reason));
+    }
     if (!tracker.position().retired() && (!clients.haveLeft() || clients.error().isPresent())) {
       LOG.atWarn()
           .addKeyValue("reason", clients.error().orElse(clients.summary()))
@@ -320,9 +353,7 @@ public final class ClusterTransition implements Transition, Closeable {
         setGrace(false);
         throw e;
       }
-      LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("finishing anyway; revoke those leases when their clients end");
+      tracker.leaveUndone(e.getMessage() + "; they must be revoked when their clients end");
     }
     if (tracker.stage().awaitsReturn()) {
       machines.undo();

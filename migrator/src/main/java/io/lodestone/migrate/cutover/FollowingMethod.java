@@ -6,6 +6,7 @@ import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.follow.DestinationReplay;
 import io.lodestone.migrate.follow.RunningDestination;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.FencedSteps;
@@ -87,6 +88,9 @@ public abstract class FollowingMethod extends NewClusterMethod {
 
   @Override
   public final Optional<FencedSteps> prepareCutover() throws IOException, InterruptedException {
+    if (options.fillsRunningCluster() && tracker.stage() != Stage.FENCED) {
+      guardDestination(); // The source may have got its guard since the start.
+    }
     following.orElseThrow().prepareCutover(transition);
     return Optional.of(following.orElseThrow());
   }

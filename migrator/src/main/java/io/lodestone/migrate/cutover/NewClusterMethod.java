@@ -1,10 +1,16 @@
 package io.lodestone.migrate.cutover;
 
 import com.google.common.io.Closer;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.cluster.Strangers;
+import io.lodestone.migrate.follow.RaftIndexes;
+import io.lodestone.migrate.follow.UserTransfer;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.plan.MigrationHarms;
 import io.lodestone.migrate.plan.Preflight;
 import io.lodestone.migrate.rollback.EtcdDataPath;
 import io.lodestone.migrate.run.MigrationContext;
@@ -16,6 +22,7 @@ import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** What the methods that fill a new cluster have in common. Confined to the migration's thread. */
@@ -66,6 +73,10 @@ public abstract class NewClusterMethod implements TransferMethod {
     tracker.enter(Phase.PREFLIGHT);
     tracker.checkRequests();
     tracker.require(new Preflight(source, destination, options, forging).run());
+
+    migration.requireAccepted(Harm.Kind.LOST_AUTHENTICATION, MigrationHarms.of(migration)::ofCopy);
+    migration.requireAccepted(
+        Harm.Kind.V2_KEYS_LEFT_BEHIND, MigrationHarms.of(migration)::ofV2Keys);
     transition.machines().recordPlan();
   }
 
@@ -74,12 +85,34 @@ public abstract class NewClusterMethod implements TransferMethod {
     awaitMembers();
   }
 
-  protected final void awaitMembers() throws InterruptedException {
+  protected final void awaitMembers() throws IOException, InterruptedException {
     DestinationSeeding.awaitStart(destination, options.timeout(), tracker);
     if (destination.clusterId() == source.clusterId()) {
       throw new LodestoneException(
           "the destination's endpoints belong to the source cluster",
           "use the endpoints of the cluster that was started on the new data");
+    }
+    // Written data bring their users along, but only a member's flags demand a certificate.
+    if (options.fillsRunningCluster()
+        || (Strangers.showsCertificate(options.source()) && !RaftIndexes.issuesTokens(source))) {
+      guardDestination();
+    }
+  }
+
+  /**
+   * Fails if a destination that runs serves strangers, unlike the source, and that is not accepted.
+   * First tries to avoid that by copying the users.
+   */
+  protected final void guardDestination() throws IOException, InterruptedException {
+    Consent consent = tracker.consent();
+    if ((consent.covers(Harm.Kind.LOST_AUTHENTICATION) && !options.strategy().copyUsers())
+        || !Strangers.gainAccess(options.source(), options.destination())) {
+      return;
+    }
+    if (options.fillsRunningCluster() && MigrationHarms.of(migration).canCarryUsers()) {
+      UserTransfer.copyToOpenDestination(migration);
+    } else {
+      consent.require(List.of(Strangers.harm()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lodestone.migrate.cutover;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.CompactionProbe;
@@ -15,6 +16,7 @@ import io.lodestone.migrate.follow.LeasesAndCompaction;
 import io.lodestone.migrate.follow.RaftIndexLead;
 import io.lodestone.migrate.follow.RunningDestination;
 import io.lodestone.migrate.follow.UserTransfer;
+import io.lodestone.migrate.plan.MigrationHarms;
 import io.lodestone.migrate.proof.CutoverVerification;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.FencedSteps;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Keeps a running destination up to date until the cutover is asked for, then fences the source and
@@ -110,8 +113,9 @@ final class SourceFollowing implements FencedSteps, Closeable {
   @Override
   public void align() throws IOException, InterruptedException {
     usersUnchanged.release();
-    verification.align(
-        new LeasesAndCompaction(leases.orElseThrow().result(), compacted.orElseThrow().result()));
+    Set<LeaseId> live = leases.orElseThrow().result();
+    requireSafeLocks(() -> live);
+    verification.align(new LeasesAndCompaction(live, compacted.orElseThrow().result()));
   }
 
   @Override
@@ -132,8 +136,17 @@ final class SourceFollowing implements FencedSteps, Closeable {
     destination.open();
   }
 
+  private void requireSafeLocks(Supplier<Set<LeaseId>> live) {
+    migration.requireAccepted(
+        Harm.Kind.TWO_LOCK_HOLDERS,
+        () -> MigrationHarms.of(migration).ofLocks(destination.holdsLeases(), live));
+  }
+
   private void prepare(ClusterTransition transition) throws IOException, InterruptedException {
     tracker.waitFor("the comparison of both sides; clients still write");
+    migration.requireAccepted(
+        Harm.Kind.V2_KEYS_LEFT_BEHIND, MigrationHarms.of(migration)::ofV2Keys);
+    requireSafeLocks(migration.source()::leases);
     verification.requireRoom();
     migration.fence().prepare();
     copyUsers();

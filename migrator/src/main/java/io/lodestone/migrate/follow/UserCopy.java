@@ -75,11 +75,23 @@ public final class UserCopy {
   }
 
   /** Whether every member of {@code cluster} takes password hashes. */
-  static boolean isPossible(EtcdConnection cluster) {
+  public static boolean isPossible(EtcdConnection cluster) {
     return cluster.endpoints().stream()
         .map(cluster::status)
         .map(EtcdVersion::of)
         .allMatch(EtcdVersion::takesPasswordHashes);
+  }
+
+  /** Whether {@code cluster} has neither users nor roles. */
+  public static boolean replacesNothing(EtcdConnection cluster) {
+    return cluster
+                .read(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+                .getUsersCount()
+            == 0
+        && cluster
+                .read(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+                .getRolesCount()
+            == 0;
   }
 
   void run() throws IOException, InterruptedException {

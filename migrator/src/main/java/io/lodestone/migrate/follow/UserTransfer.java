@@ -36,7 +36,25 @@ public final class UserTransfer {
   }
 
   private boolean isWanted() {
-    return migration.options().seed().isPresent() || migration.options().strategy().copyUsers();
+    return areUsersMoved(migration);
+  }
+
+  /** Whether the destination gets the source's users, by the options or to keep its guard. */
+  public static boolean areUsersMoved(MigrationContext migration) {
+    return migration.options().seed().isPresent()
+        || migration.options().strategy().copyUsers()
+        || migration.journal().entries().stream()
+            .anyMatch(entry -> entry.event() == Event.USERS_COPIED);
+  }
+
+  /** Gives the source's users to a destination that demands no login yet. */
+  public static void copyToOpenDestination(MigrationContext migration)
+      throws IOException, InterruptedException {
+    LOG.atInfo().log(
+        "copying the source's users and roles, so that the destination demands a login");
+    new UserCopy(
+            migration.snapshots(), migration.destination(), migration.tracker(), Optional.empty())
+        .run();
   }
 
   /** Copies the users if they have changed. Returns false if there was nothing to do. */

@@ -136,10 +136,14 @@ public final class MachineHistory {
 
   /** Describes each step that was given up, and once the cluster has moved, what was left out. */
   public List<String> leftToDo() {
-    Stream<String> skipped =
-        newest.values().stream()
-            .filter(entry -> entry.event() == Event.SKIPPED_MACHINE)
-            .map(entry -> entry.facts().getOrDefault("message", entry.fact("member")));
-    return (done ? Stream.concat(skipped, leftOut.stream()) : skipped).toList();
+    return done ? Stream.concat(skipped().stream(), leftOut.stream()).toList() : skipped();
+  }
+
+  /** Describes each step that was given up. */
+  List<String> skipped() {
+    return newest.values().stream()
+        .filter(entry -> entry.event() == Event.SKIPPED_MACHINE)
+        .map(entry -> entry.facts().getOrDefault("message", entry.fact("member")))
+        .toList();
   }
 }

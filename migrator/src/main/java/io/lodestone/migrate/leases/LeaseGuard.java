@@ -260,6 +260,16 @@ public final class LeaseGuard implements AutoCloseable {
     return census.map(unused -> clients());
   }
 
+  /** Who watches keys at the fenced cluster, and so hears of no more changes. */
+  public synchronized Optional<RemainingClients.Connections> watchers() {
+    return fencedLink.channel().watchers();
+  }
+
+  /** Why {@link #watchers} may lack some. */
+  public synchronized Optional<String> metricsError() {
+    return fencedLink.channel().metricsError();
+  }
+
   /** How many leases the cluster in use had a moment ago. */
   public synchronized int activeLeases() {
     return activeLink.leases().size();

@@ -1,6 +1,7 @@
 package io.lodestone.migrate.members;
 
 import com.google.common.base.Splitter;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
@@ -438,7 +439,8 @@ public final class MemberReplacement implements TransferMethod, Transition {
     requireGone(machines.retrySkippedReturns(), members, /* ofOldMembers= */ false);
     removeNewMembers(members, forced ? Staying.MAJORITY : Staying.ALL);
     tracker.enter(Phase.DONE);
-    tracker.recordResult(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
+    tracker.recordResult(
+        Event.ENDED, tracker.withUndone(Map.of("outcome", MigrationOutcome.ROLLED_BACK.name())));
     tracker.recordResult(
         Event.RETURNED, Map.of("millis", "0", "switch", run.clients().fingerprint()));
   }
@@ -464,9 +466,8 @@ public final class MemberReplacement implements TransferMethod, Transition {
       if (!forced) {
         throw e;
       }
-      LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("finishing without the rollback command");
+      tracker.leaveUndone(
+          "the clients were not sent back to the old members: " + FailureText.reason(e));
     }
   }
 

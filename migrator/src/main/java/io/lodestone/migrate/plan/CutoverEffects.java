@@ -42,7 +42,7 @@ public final class CutoverEffects {
             "add any user that only the destination has to the source first")
         : PreflightCheck.warning(
                 "cost",
-                "users, roles, passwords and the remaining TTL of leases are not migrated",
+                "the remaining TTL of leases is not migrated; users, roles and passwords are only if the destination has none, and would otherwise serve strangers",
                 "set up users on the destination before the cutover, or let the migration write"
                     + " its data directories")
             .remediedBy(MigrationRemedy.WRITE_DATA);

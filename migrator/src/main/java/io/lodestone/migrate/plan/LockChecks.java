@@ -69,7 +69,7 @@ public final class LockChecks {
         options.strategy().machines().isPresent() ? "" : DESTINATION_FLAGS);
   }
 
-  private static PreflightCheck throughApi() {
+  static PreflightCheck throughApi() {
     return PreflightCheck.warning(
             NAME,
             "through the API, leases that are granted during the migration depend on its process:"
@@ -78,7 +78,7 @@ public final class LockChecks {
         .remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED);
   }
 
-  private static PreflightCheck expiringSource(FenceKind fence) {
+  static PreflightCheck expiringSource(FenceKind fence) {
     return PreflightCheck.warning(
             NAME,
             "with the fence '"

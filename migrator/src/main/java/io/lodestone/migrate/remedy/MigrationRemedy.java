@@ -56,6 +56,9 @@ public enum MigrationRemedy implements Remedy {
   DELETE_EXTRA,
   /** Choose the prefix at the destination. */
   DESTINATION_PREFIX,
+  /** Copy the keys of the v2 API. */
+  V2,
+
   /** Take the v2 keys over again, replacing those of an earlier run. */
   V2_AGAIN
 }

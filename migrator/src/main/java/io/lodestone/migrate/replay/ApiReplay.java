@@ -29,6 +29,7 @@ public final class ApiReplay extends FollowingMethod {
       return writeDirectories(new DestinationSeeding(options.seed().get(), tracker));
     }
     preflight(migration.journal().state().synthesizing());
+    guardDestination();
     RevisionStream stream = openAtBase(sourceChanges());
     DestinationReplay replay = DestinationReplay.connect(migration);
     transition.adopt(replay::close);

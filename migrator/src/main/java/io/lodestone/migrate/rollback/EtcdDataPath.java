@@ -8,6 +8,7 @@ import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.follow.RaftIndexes;
+import io.lodestone.migrate.follow.UserTransfer;
 import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.StreamItem.AuthState;
@@ -46,8 +47,7 @@ public record EtcdDataPath(MigrationContext migration) implements DataPath {
   @Override
   public List<String> changedUsers() throws IOException {
     MigrationOptions options = migration.options();
-    if (migration.source().isKine()
-        || (options.seed().isEmpty() && !options.strategy().copyUsers())) {
+    if (migration.source().isKine() || !UserTransfer.areUsersMoved(migration)) {
       return List.of();
     }
     // The auth fence changes the source's roles.

@@ -1,5 +1,7 @@
 package io.lodestone.migrate.run;
 
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.client.ClusterSnapshotSource;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
@@ -19,6 +21,8 @@ import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * What the steps that move data work with. The connections are closed by whoever has made it.
@@ -72,6 +76,14 @@ public record MigrationContext(
         .strategy()
         .hashTiming()
         .isInFence(source.status(source.endpoints().get(0)).getDbSizeInUse());
+  }
+
+  /** Fails if {@code search} finds a harm of this kind. If the kind is accepted, it is not run. */
+  public void requireAccepted(Harm.Kind kind, Supplier<List<Harm>> search) {
+    Consent consent = tracker().consent();
+    if (!consent.covers(kind)) {
+      consent.require(search.get());
+    }
   }
 
   public Journal journal() {

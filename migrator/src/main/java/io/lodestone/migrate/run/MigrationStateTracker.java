@@ -1,6 +1,7 @@
 package io.lodestone.migrate.run;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
@@ -18,6 +19,7 @@ import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Lifecycle;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Shortfalls;
 import io.lodestone.migrate.journal.Stage;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,6 +58,8 @@ public final class MigrationStateTracker {
   /** Requests whose refusal is not on disk yet. Their files stay, but do not count. */
   private final Set<MigrationRequest> refused = EnumSet.noneOf(MigrationRequest.class);
 
+  private final List<String> undone = new ArrayList<>();
+  private volatile Consent given = Consent.NONE;
   private Deadline journalCheck;
   private boolean pauseReported;
   private volatile Optional<String> journalFailure = Optional.empty();
@@ -213,6 +217,32 @@ public final class MigrationStateTracker {
       log.atError().addKeyValue("directory", directory).log("the journal is gone; stopping");
       throw new StoppedException();
     }
+  }
+
+  /** Sets the harms that the caller of this run has accepted. */
+  public void accept(Consent consent) {
+    given = consent;
+  }
+
+  /** Returns what that caller and other processes have accepted. May be called from any thread. */
+  public Consent consent() {
+    return directory.withAccepted(given);
+  }
+
+  /** Notes work that is given up. The entry that ends the migration lists it. */
+  public void leaveUndone(String description) {
+    if (!undone.contains(description)) {
+      undone.add(description);
+    }
+  }
+
+  /** Returns these facts of the migration's last entry, and the work that was given up. */
+  public Map<String, String> withUndone(Map<String, String> facts) {
+    Map<String, String> all = new HashMap<>(facts);
+    if (!undone.isEmpty()) {
+      all.put(Shortfalls.UNDONE, String.join("\n", undone));
+    }
+    return all;
   }
 
   public boolean isAsked(MigrationRequest request) {

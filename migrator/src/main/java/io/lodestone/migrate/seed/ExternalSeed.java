@@ -1,9 +1,11 @@
 package io.lodestone.migrate.seed;
 
+import io.lodestone.api.Harm;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.cluster.PeerPorts;
+import io.lodestone.migrate.cluster.Strangers;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Phase;
@@ -22,6 +24,13 @@ public record ExternalSeed(MigrationOptions options) {
     try (EtcdConnection destination = EtcdConnection.open(options.destination())) {
       return PeerPorts.whyUnreachable(destination, List.of(options.destination().tls()));
     }
+  }
+
+  /** Returns the harms of the seed. It keeps the destination's users, so it adds no guard. */
+  public List<Harm> harms() {
+    return Strangers.gainAccess(options.source(), options.destination())
+        ? List.of(Strangers.harm())
+        : List.of();
   }
 
   /** Records that the migration waits for its seed. */

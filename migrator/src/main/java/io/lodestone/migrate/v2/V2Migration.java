@@ -2,9 +2,14 @@ package io.lodestone.migrate.v2;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
 import io.lodestone.api.Quantities;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
@@ -17,6 +22,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
 import io.lodestone.client.TlsOptions;
+import io.lodestone.migrate.cluster.Strangers;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.WaitNotice;
 import java.net.URI;
@@ -38,6 +44,10 @@ public final class V2Migration {
   private static final int MOST_BYTES = 512 << 10;
 
   private final V2Reader source;
+
+  /** Reads without the client certificate; empty if there is none. */
+  private final Optional<V2Reader> stranger;
+
   private final EtcdConnection destination;
   private final V2Mapping mapping;
   private final Map<Long, Long> leases = new HashMap<>();
@@ -54,28 +64,61 @@ public final class V2Migration {
   public V2Migration(
       List<URI> members, TlsOptions tls, EtcdConnection destination, V2Mapping mapping) {
     this.source = new V2Reader(members, tls);
+    this.stranger =
+        tls.certificateFile().map(any -> new V2Reader(members, Strangers.withoutCertificate(tls)));
     this.destination = destination;
     this.mapping = mapping;
   }
 
   /**
-   * Copies the keys. When this returns, the destination has all keys of v2, and v2 was not written
-   * to meanwhile.
+   * Returns the copy of the keys. When it has run, the destination has all keys of v2, and v2 was
+   * not written to meanwhile.
    *
    * @param again whether keys that are below the prefix already may be overwritten and deleted; if
    *     not, there must be none
    */
-  public V2Report run(boolean again) throws InterruptedException {
-    WaitNotice notice =
-        WaitNotice.start(
-            () ->
-                source
-                    .awaited()
-                    .or(() -> Optional.of("the keys to be written to " + destination.endpoints())),
-            destination);
-    try (notice) {
-      return copy(again);
-    }
+  public Operation<Plan, V2Report> operation(boolean again) {
+    return new Operation<>() {
+      @Override
+      public Plan plan() throws InterruptedException {
+        WaitNotice notice = notice();
+        try (notice) {
+          return new Plan.Simple(
+              List.of(destination.target()), exposesKeys() ? List.of(Strangers.harm()) : List.of());
+        }
+      }
+
+      @Override
+      public V2Report act(Plan plan, Consent consent) throws InterruptedException {
+        WaitNotice notice = notice();
+        try (notice) {
+          destination.require((Target.Cluster) plan.targets().get(0));
+          return copy(again);
+        }
+      }
+
+      /** Has nothing to add, since the copy fails if v2 has changed meanwhile. */
+      @Override
+      public List<Shortfall> prove(Plan plan, V2Report result) {
+        return List.of();
+      }
+    };
+  }
+
+  private boolean exposesKeys() throws InterruptedException {
+    return stranger.isPresent()
+        && !stranger.get().isAnswered()
+        && source.isAnswered()
+        && Strangers.areServedBy(destination.options());
+  }
+
+  private WaitNotice notice() {
+    return WaitNotice.start(
+        () ->
+            source
+                .awaited()
+                .or(() -> Optional.of("the keys to be written to " + destination.endpoints())),
+        destination);
   }
 
   private V2Report copy(boolean again) throws InterruptedException {

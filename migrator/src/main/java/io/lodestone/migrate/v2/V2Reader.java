@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads a tree of keys by etcd's v2 API ({@code GET /v2/keys}), with a quorum. etcd hides nodes
@@ -51,6 +52,25 @@ final class V2Reader {
   /** What a read waits for, with the last error. May be called from any thread. */
   Optional<String> awaited() {
     return awaited;
+  }
+
+  /** Whether a member answers at all, with whatever status. */
+  boolean isAnswered() throws InterruptedException {
+    for (URI member : members) {
+      try {
+        HttpRequest request =
+            HttpRequest.newBuilder(HttpClientUrl.of(member).resolve("/version"))
+                .timeout(TIMEOUT)
+                .build();
+        return client.send(request, BodyHandlers.discarding()).statusCode() > 0;
+      } catch (IOException e) {
+        LoggerFactory.getLogger(V2Reader.class)
+            .atDebug()
+            .setCause(e)
+            .log("a member does not answer");
+      }
+    }
+    return false;
   }
 
   /**

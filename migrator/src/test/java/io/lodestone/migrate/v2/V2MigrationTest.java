@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -115,7 +116,7 @@ final class V2MigrationTest {
     put("/short/inherits", "3");
     set("/short/own", "value=4&ttl=500");
     set("/leased", "value=5&ttl=9000");
-    V2Report report = migration("", "/v2", true).run(false);
+    V2Report report = migration("", "/v2", true).operation(false).run(Consent.NONE).result();
     Map<String, KeyValue> found = moved();
     assertThat(values(found))
         .isEqualTo(
@@ -145,13 +146,14 @@ final class V2MigrationTest {
       put("/app/k" + i, "v" + i);
     }
     put("/other/x", "not asked for");
-    migration("/app", "", false).run(false);
+    migration("/app", "", false).operation(false).run(Consent.NONE).result();
     assertThat(moved()).hasSize(250);
-    assertThatThrownBy(() -> migration("/app", "", false).run(false))
+    assertThatThrownBy(
+            () -> migration("/app", "", false).operation(false).run(Consent.NONE).result())
         .hasMessageContaining("already has 250 keys under /app/");
     put("/app/k7", "changed");
     remove("/app/k8");
-    V2Report report = migration("/app", "", false).run(true);
+    V2Report report = migration("/app", "", false).operation(true).run(Consent.NONE).result();
     assertThat(report.written()).isEqualTo(1);
     assertThat(report.deleted()).isEqualTo(1);
     assertThat(values(moved()))
@@ -162,12 +164,14 @@ final class V2MigrationTest {
 
   @Test
   void whatIsNotThereOrNotServedIsExplained() {
-    assertThatThrownBy(() -> migration("/nothing", "", false).run(false))
+    assertThatThrownBy(
+            () -> migration("/nothing", "", false).operation(false).run(Consent.NONE).result())
         .hasMessageContaining("404")
         .hasMessageContaining("Key not found");
     URI without = URI.create("http://" + fresh.endpoints().get(0));
     V2Migration none =
         new V2Migration(List.of(without), destination, new V2Mapping("", ByteString.EMPTY, false));
-    assertThatThrownBy(() -> none.run(false)).hasMessageContaining("404");
+    assertThatThrownBy(() -> none.operation(false).run(Consent.NONE).result())
+        .hasMessageContaining("404");
   }
 }

@@ -1,12 +1,15 @@
 package io.lodestone.operator.crd;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Both sides of a migration, and the steps that were asked for. */
@@ -33,7 +36,7 @@ public record EtcdMigrationSpec(
         String source,
     @JsonPropertyDescription(
             "The EtcdCluster that replaces it. It must be running and empty, and no other"
-                + " client may write to it. Users and roles are migrated only with copyUsers."
+                + " client may write to it. Users and roles are migrated with copyUsers, or if it has none and would serve strangers."
                 + " If the source has too many revisions to replay, its StatefulSet is stopped once, and its volumes are written.")
         @Required
         @Pattern(LodestoneResource.OBJECT_NAME)
@@ -100,7 +103,14 @@ public record EtcdMigrationSpec(
                 + " buffered changes.")
         @Default("{}")
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
-        StorageSpec storage) {
+        StorageSpec storage,
+    @JsonPropertyDescription(
+            "Harms to go on despite: lost-authentication, two-lock-holders, clients-left-behind or v2-keys-left-behind.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> accept) {
+  public EtcdMigrationSpec {
+    accept = List.copyOf(Objects.requireNonNullElse(accept, List.of()));
+  }
 
   /** A Service whose selector moves the clients. */
   public record ClientService(

@@ -1,26 +1,33 @@
 package io.lodestone.operator.migration;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.MigrationStep;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.seed.ExternalSeed;
+import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.restore.WorkerMounts;
 import io.lodestone.settings.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 
 /** One run of a migration on a thread of its own, from where its journal ends. Thread-safe. */
 final class MigrationAttempt {
@@ -49,6 +56,7 @@ final class MigrationAttempt {
             .fence(FenceKind.valueOf(spec.fence().toUpperCase(Locale.ROOT)))
             .clients(clients)
             .keepRollback()
+            .accept(consent(spec))
             .timeout(TIMEOUT)
             .leaseGrace(Durations.positive(spec.leaseGrace()));
     this.migration = (spec.copyUsers() ? builder.copyUsers() : builder).build();
@@ -77,7 +85,7 @@ final class MigrationAttempt {
       }
 
       if (view.needsPlan()) {
-        check();
+        check(consent(spec));
       }
       if (spec.dryRun()) {
         return false;
@@ -90,7 +98,11 @@ final class MigrationAttempt {
       if (view.seed().isPresent()) {
         seed.complete(view.seed().get().revision);
       }
-      migration.run();
+      try {
+        migration.run();
+      } catch (HarmNotAcceptedException e) {
+        throw refusal(e);
+      }
     } else if (directory.awaitsReturn()) {
       migration.run();
     }
@@ -106,14 +118,51 @@ final class MigrationAttempt {
     return true;
   }
 
-  private void check() throws IOException, InterruptedException {
+  private void check(Consent consent) throws IOException, InterruptedException {
     List<PreflightCheck> checks = migration.plan();
     plan =
         findings
             .map(pods -> MigrationPlan.of(checks, pods, seed))
             .orElseGet(() -> new MigrationPlan(checks, false));
     plan.requireNoProblem();
+    List<Harm> harms = new ArrayList<>(migration.operation(MigrationStep.RUN).plan().harms());
+    if (plan.seeds()) {
+      harms.addAll(seed.harms());
+    }
+    require(consent, harms.stream().distinct().toList());
     clients.rehearse();
+  }
+
+  /** An unknown name accepts nothing, and must not block a rollback. */
+  private static Consent consent(EtcdMigrationSpec spec) {
+    return new Consent(
+        spec.accept().stream()
+            .flatMap(label -> Harm.Kind.labeled(label).stream())
+            .collect(Collectors.toSet()));
+  }
+
+  private static void require(Consent consent, List<Harm> harms) {
+    try {
+      consent.require(harms);
+    } catch (HarmNotAcceptedException e) {
+      throw refusal(e);
+    }
+  }
+
+  private static ConditionException refusal(HarmNotAcceptedException refused) {
+    return new ConditionException(
+        "HarmNotAccepted",
+        String.valueOf(refused.getMessage()),
+        "avoid that, or add to accept: "
+            + refused.harms().stream()
+                .map(harm -> harm.kind().label())
+                .distinct()
+                .collect(Collectors.joining(", ")));
+  }
+
+  /** Tells the run what the spec accepts now. */
+  void accept(EtcdMigrationSpec spec) throws IOException {
+    directory.accept(consent(spec));
   }
 
   /** What the checks have found; nothing if this run continues another. */
@@ -130,24 +179,31 @@ final class MigrationAttempt {
    * Asks once for a rollback, on a thread of its own. The result fails if the rollback does, while
    * the run goes on.
    */
-  Future<Boolean> requestRollback(MigrationRequest request) {
+  Future<Boolean> requestRollback(MigrationRequest request, EtcdMigrationSpec spec) {
+    MigrationStep step =
+        request == MigrationRequest.MERGE ? MigrationStep.ROLLBACK_MERGING : MigrationStep.ROLLBACK;
     FutureTask<Boolean> answer =
         new FutureTask<>(
             () -> {
-              if (request == MigrationRequest.MERGE) {
-                return migration.rollbackMerging().isPresent();
+              try {
+                return migration.operation(step).run(consent(spec)).isComplete();
+              } catch (HarmNotAcceptedException e) {
+                throw refusal(e);
               }
-              migration.rollback();
-              return false;
             });
     Threads.daemon("migration-rollback", answer).start();
     return answer;
   }
 
-  /** Passes a request to the run. A cutover is refused if the clients could not be moved. */
-  void ask(MigrationRequest request) throws IOException {
+  /**
+   * Passes a request to the run. A cutover is refused if it would do harm, or the clients could not
+   * be moved.
+   */
+  void ask(MigrationRequest request, EtcdMigrationSpec spec)
+      throws IOException, InterruptedException {
     if (!directory.isAsked(request)) {
       if (request == MigrationRequest.CUTOVER) {
+        require(consent(spec), migration.operation(MigrationStep.REQUEST_CUTOVER).plan().harms());
         clients.rehearse();
       }
       directory.ask(request);

@@ -11,6 +11,7 @@ import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.crd.MigrationResource;
 import io.lodestone.operator.job.JobChannel;
 import io.lodestone.operator.restore.WorkerMounts;
@@ -175,19 +176,21 @@ public final class MigrationWorker {
     if (view.journal().phases().size() > current.phases() && !view.isIn(Phase.PREFLIGHT)) {
       result = Optional.empty();
     }
+    EtcdMigrationSpec spec = view.resource().getSpec();
+    current.attempt().accept(spec);
     collectRollback();
     boolean rollsBack =
         view.asksFor(MigrationRequest.ROLLBACK) || view.asksFor(MigrationRequest.MERGE);
     boolean finishWouldBeRefused = view.asksFor(MigrationRequest.FINISH) && misrouted.isPresent();
     if (failedRollback.isPresent() && view.resource().isMarkedForDeletion()) {
-      current.attempt().ask(MigrationRequest.FORCE_FINISH);
+      current.attempt().ask(MigrationRequest.FORCE_FINISH, spec);
     } else if (!rollsBack && view.request().isPresent() && !finishWouldBeRefused) {
-      current.attempt().ask(view.request().get());
+      current.attempt().ask(view.request().get(), spec);
     } else if (rollsBack
         && failedRollback.isEmpty()
         && rollback.isEmpty()
         && view.activity().isPresent()) {
-      rollback = view.request().map(current.attempt()::requestRollback);
+      rollback = view.request().map(request -> current.attempt().requestRollback(request, spec));
     }
   }
 
@@ -204,7 +207,9 @@ public final class MigrationWorker {
                   "RollbackFailed",
                   "set rollback to false to stay or before retrying, or set merge to roll back key"
                       + " by key: "
-                      + e.getCause().getMessage()));
+                      + (e.getCause() instanceof ConditionException refused
+                          ? refused.getMessage() + "; " + refused.hint()
+                          : e.getCause().getMessage())));
     }
     rollback = Optional.empty();
   }

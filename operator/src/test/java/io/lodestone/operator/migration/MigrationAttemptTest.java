@@ -1,6 +1,7 @@
 package io.lodestone.operator.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +17,7 @@ import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.leases.LeaseKeepAlive;
 import io.lodestone.operator.access.AccessSettings;
+import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
 import io.lodestone.operator.crd.MigrationResource;
 import io.lodestone.operator.restore.WorkerMounts;
@@ -25,6 +27,7 @@ import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -72,7 +75,13 @@ final class MigrationAttemptTest {
       source.etcdctl("put", "lock", "held", "--lease=7");
       Future<Boolean> run = attempt.start(view(resource));
       patiently().until(() -> view(resource).isIn(Phase.STEADY));
-      attempt.ask(MigrationRequest.CUTOVER);
+      assertThatThrownBy(() -> attempt.ask(MigrationRequest.CUTOVER, resource.getSpec()))
+          .isInstanceOfSatisfying(
+              ConditionException.class,
+              refusal -> assertThat(refusal.hint()).contains("accept: two-lock-holders"));
+      EtcdMigrationSpec accepting = resource(/* dryRun= */ false, "two-lock-holders").getSpec();
+      attempt.accept(accepting);
+      attempt.ask(MigrationRequest.CUTOVER, accepting);
 
       patiently()
           .untilAsserted(
@@ -84,7 +93,7 @@ final class MigrationAttemptTest {
 
       holder.drop(lease);
       patiently().until(() -> view(resource).asksFor(MigrationRequest.FINISH));
-      attempt.ask(MigrationRequest.FINISH);
+      attempt.ask(MigrationRequest.FINISH, resource.getSpec());
       assertThat(run.get()).isTrue();
     } finally {
       attempt.stop();
@@ -117,7 +126,7 @@ final class MigrationAttemptTest {
   }
 
   /** Asks for a dry run, or else for the cutover and the finish. */
-  private static MigrationResource resource(boolean dryRun) {
+  private static MigrationResource resource(boolean dryRun, String... accepted) {
     MigrationResource resource = new MigrationResource();
     resource.setSpec(
         new EtcdMigrationSpec(
@@ -134,7 +143,8 @@ final class MigrationAttemptTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            null));
+            null,
+            List.of(accepted)));
     return resource;
   }
 

@@ -36,6 +36,7 @@ final class MigrationRemedies {
       case DELETE_EXTRA -> "--delete-extra";
       case MAX_TXN_OPS -> "--max-txn-ops";
       case DESTINATION_PREFIX -> "--to-prefix";
+      case V2 -> "lodestone migrate v2";
       case V2_AGAIN -> "--again";
     };
   }

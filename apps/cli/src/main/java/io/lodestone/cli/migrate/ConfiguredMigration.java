@@ -24,6 +24,7 @@ import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.UnsupportedPlatformException;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
@@ -39,7 +40,13 @@ final class ConfiguredMigration {
   private final MigrationSpec spec;
   private final ClusterChoice source;
 
-  ConfiguredMigration(MigrationSpec spec, AccessResolver access) {
+  private final Optional<Path> commandFile;
+
+  /**
+   * @param commandFile the file that names the user's commands, which run in its folder
+   */
+  ConfiguredMigration(MigrationSpec spec, AccessResolver access, Optional<Path> commandFile) {
+    this.commandFile = commandFile;
     this.spec = spec;
     this.source = new ClusterChoice(spec.source(), access);
   }
@@ -66,9 +73,13 @@ final class ConfiguredMigration {
             .directory(spec.run().directoryOrDefault())
             .fence(cutover.fenceKind())
             .hooks(spec.hooks())
+            .accept(spec.run().accept())
             .timeout(spec.run().timeoutOrDefault());
     spec.run().pollInterval().ifPresent(migration::pollInterval);
     cutover.leaseGrace().ifPresent(migration::leaseGrace);
+    commandFile
+        .map(file -> DurableFiles.parent(file.toAbsolutePath()))
+        .ifPresent(migration::commandDirectory);
     applyMethod(migration, to.tls());
     new MigrationHosts(spec).applyTo(migration, source(), to);
     applyDestination(migration);
@@ -106,6 +117,8 @@ final class ConfiguredMigration {
     }
     if (method.copyUsers().orElse(false)) {
       migration.copyUsers();
+    } else if (method.copyUsers().isPresent()) {
+      migration.keepUsers();
     }
   }
 

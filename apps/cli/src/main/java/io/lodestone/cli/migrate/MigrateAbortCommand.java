@@ -2,11 +2,15 @@ package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationStep;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code migrate abort}, which gives up a migration before its cutover. */
 @Command(
@@ -22,14 +26,17 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate abort --config migration.yaml")
 public final class MigrateAbortCommand implements Callable<Ending> {
+  @Spec private CommandSpec command;
   @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
   public Ending call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
-    migration.abort();
-    output.print(MigrateStatusCommand.report(migration.report()));
-    return Ending.COMPLETE;
+    return Runner.of(command)
+        .accepting(settings.consent())
+        .run(
+            migration.operation(MigrationStep.ABORT),
+            (plan, outcome) -> output.print(MigrateStatusCommand.report(outcome)));
   }
 }

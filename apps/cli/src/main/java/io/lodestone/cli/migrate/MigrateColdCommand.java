@@ -1,5 +1,6 @@
 package io.lodestone.cli.migrate;
 
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -9,6 +10,7 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.cli.restore.RestoreSourceOptions;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.ColdMigration.Moved;
 import io.lodestone.migrate.MigrationBuilder;
@@ -58,6 +60,7 @@ public final class MigrateColdCommand implements Callable<Ending> {
   @Mixin private final MigrationDirOption directory = new MigrationDirOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final AcceptOption accept = new AcceptOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Mixin
@@ -84,21 +87,28 @@ public final class MigrateColdCommand implements Callable<Ending> {
               + " settings describe only the source");
     }
     Restore restore = source.toRestore(lineage, keyset).reportingTo(new RestoreDisplay(command));
-    Moved moved;
+    ColdMigration.Source data =
+        ColdMigration.Source.of(
+            restore::openForNewCluster,
+            () -> source.toRestore(lineage, keyset).recordedUsers().requiresLogin(),
+            restore::lastRaftIndex);
     try (MigrationProgress progress = new MigrationProgress()) {
-      moved =
+      ColdMigration migration =
           new ColdMigration(
-                  login.applyTo(destination.toClientOptions()), directory.path(), timeout, progress)
-              .run(
-                  restore.describe(),
-                  ColdMigration.Source.of(restore::openForNewCluster, restore::lastRaftIndex));
+              login.applyTo(destination.toClientOptions()), directory.path(), timeout, progress);
+      return Runner.of(command)
+          .accepting(accept.consent())
+          .run(
+              migration.operation(restore.describe(), data),
+              (plan, outcome) -> output.print(report(outcome.result())));
     }
-    output.print(
-        new Report()
-            .fact("revision", moved.revision())
-            .fact("compactRevision", moved.compactRevision())
-            .fact("leases", moved.leases())
-            .fact("provedMembers", moved.members()));
-    return Ending.COMPLETE;
+  }
+
+  private static Report report(Moved moved) {
+    return new Report()
+        .fact("revision", moved.revision())
+        .fact("compactRevision", moved.compactRevision())
+        .fact("leases", moved.leases())
+        .fact("provedMembers", moved.members());
   }
 }

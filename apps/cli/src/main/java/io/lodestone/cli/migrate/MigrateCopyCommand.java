@@ -1,6 +1,8 @@
 package io.lodestone.cli.migrate;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Outcome;
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.SettingsFileOption;
@@ -8,6 +10,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.ClusterSide;
 import io.lodestone.migrate.copy.KeyCopy;
 import io.lodestone.migrate.copy.KeyCopyOptions;
@@ -19,8 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code migrate copy}, which copies keys into a cluster that may have other data, and
@@ -45,10 +50,12 @@ import picocli.CommandLine.ParentCommand;
       "  lodestone migrate copy --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 --prefix /app/ --once"
     })
 public final class MigrateCopyCommand implements Callable<Ending> {
+  @Spec private CommandSpec command;
   @ParentCommand private MigrateCommand parent;
 
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final DestinationOptions destination = new DestinationOptions();
+  @Mixin private final AcceptOption accept = new AcceptOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Mixin
@@ -120,20 +127,27 @@ public final class MigrateCopyCommand implements Callable<Ending> {
             once,
             deleteExtra,
             timeout);
-    KeyCopyReport report;
     try (ProgressDisplay bar = ProgressDisplay.of("copy", " revisions", 1)) {
       KeyCopy copy = new KeyCopy(options, now -> bar.at(now.revision(), now.sourceRevision()));
       parent.onStop(copy::stop);
-      report = copy.run();
+      return Runner.of(command)
+          .accepting(accept.consent())
+          .run(copy, (plan, outcome) -> print(outcome, bar));
     }
-    output.print(
-        new Report()
-            .fact("revision", report.revision())
-            .fact("sourceRevision", report.sourceRevision())
-            .fact("puts", report.puts())
-            .fact("deletes", report.deletes())
-            .fact("transactions", report.transactions())
-            .fact("comparisons", report.bases()));
-    return Ending.COMPLETE;
+  }
+
+  private void print(Outcome<KeyCopyReport> outcome, ProgressDisplay bar) {
+    bar.close();
+    output.print(report(outcome.result()).shortfalls(outcome.shortfalls()));
+  }
+
+  private static Report report(KeyCopyReport report) {
+    return new Report()
+        .fact("revision", report.revision())
+        .fact("sourceRevision", report.sourceRevision())
+        .fact("puts", report.puts())
+        .fact("deletes", report.deletes())
+        .fact("transactions", report.transactions())
+        .fact("comparisons", report.bases());
   }
 }

@@ -2,8 +2,10 @@ package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
+import io.lodestone.migrate.MigrationStep;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,14 +41,14 @@ public final class MigrateCutoverCommand implements Callable<Ending> {
   @Override
   public Ending call() throws IOException, InterruptedException {
     MigrationBuilder builder = settings.builder().cutoverWhenSteady();
-    Migration migration;
-    MigrationSignals signals;
     try (MigrationSteps steps = new MigrationSteps(command.commandLine().getErr())) {
-      migration = builder.listener(steps.orLog()).build();
-      signals = parent.listenForSignals(migration);
-      migration.cutOver();
+      Migration migration = builder.listener(steps.orLog()).build();
+      MigrationSignals signals = parent.listenForSignals(migration);
+      return Runner.of(command)
+          .accepting(settings.consent())
+          .run(
+              migration.operation(MigrationStep.CUT_OVER),
+              (plan, outcome) -> signals.print(output, MigrateStatusCommand.report(outcome)));
     }
-    signals.print(output, MigrateStatusCommand.report(migration.report()));
-    return Ending.COMPLETE;
   }
 }

@@ -1,9 +1,12 @@
 package io.lodestone.cli.migrate;
 
+import io.lodestone.api.Operation;
+import io.lodestone.api.Target;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.revisions.files.DurableFiles;
@@ -52,8 +55,20 @@ public final class MigrateInitCommand implements Callable<Ending> {
       description = "the file to write, which must be new; default: migration.yaml")
   private Path file = MigrationFileOption.DEFAULT_FILE;
 
+  private boolean possible = true;
+
   @Override
   public Ending call() throws IOException, InterruptedException {
+    Ending ending =
+        Runner.of(command)
+            .run(
+                Operation.atomic(new Target.LocalPath(file), this::write),
+                (plan, outcome) -> output.print(outcome.result()));
+    return possible ? ending : Ending.FAILED;
+  }
+
+  /** Writes the file, which must be new. Checks the migration too, if that changes machines. */
+  private Report write() throws IOException, InterruptedException {
     DurableFiles.requireAbsent(file);
     MigrationDraft draft =
         settings.migration().draft(command, DurableFiles.parent(file.toAbsolutePath()));
@@ -67,20 +82,13 @@ public final class MigrateInitCommand implements Callable<Ending> {
     }
     Report report = new Report().fact("file", file).fact("method", draft.method());
     if (!draft.changesMachines()) {
-      output.print(
-          report.fact(
-              "next", "review its commands, then run: lodestone migrate plan --config " + file));
-      return Ending.COMPLETE;
+      return report.fact(
+          "next", "review its commands, then run: lodestone migrate plan --config " + file);
     }
-    boolean possible =
-        MigratePlanCommand.addChecks(report, Migration.builder(written).build().plan());
-    output.print(
-        report.fact(
-            "next",
-            (possible
-                    ? "lodestone migrate run"
-                    : "fix the problems, then run: lodestone migrate plan")
-                + (file.equals(MigrationFileOption.DEFAULT_FILE) ? "" : " --config " + file)));
-    return possible ? Ending.COMPLETE : Ending.FAILED;
+    possible = MigratePlanCommand.addChecks(report, Migration.builder(written).build().plan());
+    return report.fact(
+        "next",
+        (possible ? "lodestone migrate run" : "fix the problems, then run: lodestone migrate plan")
+            + (file.equals(MigrationFileOption.DEFAULT_FILE) ? "" : " --config " + file));
   }
 }

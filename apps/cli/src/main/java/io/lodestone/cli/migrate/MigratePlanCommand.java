@@ -1,9 +1,12 @@
 package io.lodestone.cli.migrate;
 
+import io.lodestone.api.Harm;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationStep;
 import io.lodestone.migrate.PreflightCheck;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,7 +37,8 @@ public final class MigratePlanCommand implements Callable<Ending> {
 
   @Override
   public Ending call() throws IOException, InterruptedException {
-    List<PreflightCheck> checks = new ArrayList<>(settings.builder().build().plan());
+    Migration migration = settings.builder().cutoverWhenSteady().build();
+    List<PreflightCheck> checks = new ArrayList<>(migration.plan());
     settings
         .migration()
         .spec()
@@ -42,6 +46,18 @@ public final class MigratePlanCommand implements Callable<Ending> {
         .forEach(unused -> checks.add(PreflightCheck.warning("options", unused, "remove it")));
     Report report = new Report();
     boolean possible = addChecks(report, checks);
+    if (possible) {
+      for (Harm harm : migration.operation(MigrationStep.RUN).plan().harms()) {
+        report.row(
+            "harms",
+            "kind",
+            harm.kind().label(),
+            "accepted",
+            settings.consent().covers(harm.kind()),
+            "description",
+            harm.description());
+      }
+    }
     output.print(report);
     return possible ? Ending.COMPLETE : Ending.FAILED;
   }

@@ -1,6 +1,9 @@
 package io.lodestone.cli.migrate;
 
+import io.lodestone.api.Operation;
+import io.lodestone.api.Target;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.relocation.SshHosts;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.delivery.MemberReceiver;
@@ -29,6 +32,8 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate run --config migration.yaml --hosts new1,new2,new3")
 public final class MigrateReceiveCommand implements Callable<Ending> {
+  private static final Target THIS_MACHINE = new Target.Named("machine", "localhost");
+
   @SuppressWarnings("NullAway.Init") // picocli sets it
   @Spec
   private CommandSpec command;
@@ -58,6 +63,12 @@ public final class MigrateReceiveCommand implements Callable<Ending> {
   public Ending call() throws IOException, InterruptedException {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    return Runner.of(command)
+        .run(Operation.atomic(THIS_MACHINE, () -> answer(in)), (plan, outcome) -> {});
+  }
+
+  /** The migration at the other end has the plan and the consent, and checks each answer. */
+  private Target answer(BufferedReader in) throws IOException, InterruptedException {
     if (serve) {
       SshHosts.serve(in, command.commandLine().getOut());
     } else if (retire) {
@@ -65,6 +76,6 @@ public final class MigrateReceiveCommand implements Callable<Ending> {
     } else {
       MemberReceiver.serve(Machine.local(), installation, in, command.commandLine().getOut());
     }
-    return Ending.COMPLETE;
+    return THIS_MACHINE;
   }
 }

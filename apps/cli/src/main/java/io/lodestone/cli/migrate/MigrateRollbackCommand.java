@@ -3,15 +3,18 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationStep;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code migrate rollback}, which undoes a cutover: the source accepts writes again, and
@@ -35,6 +38,7 @@ import picocli.CommandLine.ParentCommand;
       "  lodestone migrate rollback --config migration.yaml --merge"
     })
 public final class MigrateRollbackCommand implements Callable<Ending> {
+  @Spec private CommandSpec command;
   @ParentCommand private MigrateCommand parent;
 
   @Mixin private final MigrationSettings settings = new MigrationSettings();
@@ -53,16 +57,17 @@ public final class MigrateRollbackCommand implements Callable<Ending> {
   public Ending call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
     MigrationSignals signals = parent.listenForSignals(migration);
-    Optional<MergeReport> merged = Optional.empty();
-    if (merge) {
-      merged = migration.rollbackMerging();
-    } else {
-      migration.rollback();
-    }
-    Report report = MigrateStatusCommand.report(migration.report());
-    merged.ifPresent(what -> add(what, report));
-    signals.print(output, report);
-    return Ending.COMPLETE;
+    return Runner.of(command)
+        .accepting(settings.consent())
+        .run(
+            migration.operation(merge ? MigrationStep.ROLLBACK_MERGING : MigrationStep.ROLLBACK),
+            (plan, outcome) -> {
+              Report report = MigrateStatusCommand.report(outcome);
+              if (merge) {
+                migration.mergeReport().ifPresent(merged -> add(merged, report));
+              }
+              signals.print(output, report);
+            });
   }
 
   private static void add(MergeReport merged, Report report) {

@@ -3,9 +3,11 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.restore.DirectoryOwnerHint;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
+import io.lodestone.migrate.MigrationStep;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -61,16 +63,16 @@ public final class MigrateRunCommand implements Callable<Ending> {
       builder.cutoverWhenSteady();
     }
     Optional<MetricsServer> metrics = settings.migration().openMetricsPort();
-    Migration migration;
-    MigrationSignals signals;
     try (MigrationSteps steps = new MigrationSteps(command.commandLine().getErr())) {
-      migration = builder.listener(steps.orLog()).build();
-      signals = parent.listenForSignals(migration);
-      migration.run();
+      Migration migration = builder.listener(steps.orLog()).build();
+      MigrationSignals signals = parent.listenForSignals(migration);
+      return Runner.of(command)
+          .accepting(settings.consent())
+          .run(
+              migration.operation(MigrationStep.RUN),
+              (plan, outcome) -> signals.print(output, MigrateStatusCommand.report(outcome)));
     } finally {
       metrics.ifPresent(MetricsServer::close);
     }
-    signals.print(output, MigrateStatusCommand.report(migration.report()));
-    return Ending.COMPLETE;
   }
 }

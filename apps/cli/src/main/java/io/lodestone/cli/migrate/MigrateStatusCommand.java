@@ -1,7 +1,9 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Outcome;
 import io.lodestone.api.Remedy;
+import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
@@ -76,6 +78,13 @@ public final class MigrateStatusCommand implements Callable<Ending> {
     MigrationReport journal = MigrationReport.of(entries);
     Report report = report(journal, activity.isPresent());
     report.fact("liveSide", Position.of(entries).liveSide());
+    opened
+        .failedSwitch()
+        .ifPresent(
+            failure ->
+                report.fact(
+                    "failedSwitch",
+                    failure.description() + "; " + Hints.of(failure.hint(), failure.remedies())));
     Optional<MigrationStatus> status = opened.status();
     if (status.isPresent()) {
       add(report, status.get());
@@ -98,8 +107,8 @@ public final class MigrateStatusCommand implements Callable<Ending> {
   }
 
   /** The report of the other commands, whose text leaves the table of phases to this one. */
-  static Report report(MigrationReport told) {
-    return report(told, false).omitFromText("phases");
+  static Report report(Outcome<MigrationReport> outcome) {
+    return report(outcome.result(), false).omitFromText("phases").shortfalls(outcome.shortfalls());
   }
 
   private static Report report(MigrationReport told, boolean running) {

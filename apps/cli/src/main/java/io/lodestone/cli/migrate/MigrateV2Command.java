@@ -1,12 +1,14 @@
 package io.lodestone.cli.migrate;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.SettingsFileOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.EtcdConnection;
@@ -22,7 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code migrate v2}, which copies keys of etcd's v2 API into v3. */
 @Command(
@@ -96,6 +100,8 @@ public final class MigrateV2Command implements Callable<Ending> {
 
   @Mixin private final ClusterOptions destination = new ClusterOptions();
   @Mixin private final DestinationLoginOptions login = new DestinationLoginOptions();
+  @Spec private CommandSpec command;
+  @Mixin private final AcceptOption accept = new AcceptOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Mixin
@@ -116,22 +122,26 @@ public final class MigrateV2Command implements Callable<Ending> {
         members.stream().allMatch(member -> member.contains("://"))
             ? new TlsOptions(caFile, certificateFile, keyFile, Optional.empty(), false)
             : source.tls();
-    V2Report report;
     try (EtcdConnection cluster =
         EtcdConnection.open(login.applyTo(destination.toClientOptions()))) {
-      report =
-          new V2Migration(urls, tls, cluster, new V2Mapping(directory(), prefix, keepDirectories))
-              .run(again);
+      V2Migration migration =
+          new V2Migration(urls, tls, cluster, new V2Mapping(directory(), prefix, keepDirectories));
+      return Runner.of(command)
+          .accepting(accept.consent())
+          .run(
+              migration.operation(again),
+              (plan, outcome) -> output.print(report(outcome.result())));
     }
-    output.print(
-        new Report()
-            .fact("keys", report.keys())
-            .fact("directories", report.directories())
-            .fact("written", report.written())
-            .fact("deleted", report.deleted())
-            .fact("leases", report.leases())
-            .fact("v2Index", report.index()));
-    return Ending.COMPLETE;
+  }
+
+  private static Report report(V2Report report) {
+    return new Report()
+        .fact("keys", report.keys())
+        .fact("directories", report.directories())
+        .fact("written", report.written())
+        .fact("deleted", report.deleted())
+        .fact("leases", report.leases())
+        .fact("v2Index", report.index());
   }
 
   /** The directory with a slash before it and none after it. */

@@ -32,8 +32,7 @@ final class MigrationFileOption {
    * @param otherwise is read if it exists, and the option is not given
    */
   MigrationSpec read(CommandSpec command, Optional<Path> otherwise) {
-    return config
-        .or(() -> otherwise.filter(Files::exists))
+    return find(otherwise)
         .map(
             file ->
                 MigrationSpec.read(
@@ -49,6 +48,11 @@ final class MigrationFileOption {
                       setOwnOption(command, group, "merge", Booleans::required);
                     }))
         .orElse(MigrationSpec.EMPTY);
+  }
+
+  /** Returns the file that {@link #read} reads. */
+  Optional<Path> find(Optional<Path> otherwise) {
+    return config.or(() -> otherwise.filter(Files::exists));
   }
 
   /** A file may also have the options that only this command has. They describe no migration. */

@@ -19,7 +19,10 @@ final class MigrationProgress implements MigrationListener, AutoCloseable {
 
   @Override
   public void entered(Phase phase) {
-    // the log already shows the phase
+    // The log already shows the phase. The result must not be printed into the bar.
+    if (phase == Phase.DONE) {
+      close();
+    }
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.lodestone.cli.migrate;
 
+import com.google.common.collect.Sets;
+import io.lodestone.api.Consent;
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
@@ -35,6 +38,7 @@ public final class MigrationSettings implements AccessOptions {
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final DestinationOptions destination = new DestinationOptions();
   @Mixin private final StrategyOptions strategy = new StrategyOptions();
+  @Mixin private final AcceptOption accept = new AcceptOption();
 
   @Option(
       names = "--to-initial-cluster",
@@ -67,7 +71,7 @@ public final class MigrationSettings implements AccessOptions {
       names = "--to-running",
       description =
           "instead, replay everything into a running, empty destination through its API,"
-              + " one transaction per revision; users and roles are copied only with --copy-users")
+              + " one transaction per revision; see --copy-users")
   private Optional<Boolean> running = Optional.empty();
 
   @Option(
@@ -209,7 +213,7 @@ public final class MigrationSettings implements AccessOptions {
 
   static MigrationOptions read(Path file, AccessResolver access) {
     MigrationSpec spec = MigrationSpec.read(file, group -> group.text("output"));
-    return new ConfiguredMigration(spec, access).builder().options();
+    return new ConfiguredMigration(spec, access, Optional.of(file)).builder().options();
   }
 
   @Override
@@ -218,10 +222,17 @@ public final class MigrationSettings implements AccessOptions {
         directory.given().isPresent()
             || source.namesTarget()
             || !destination.given().endpoints().isEmpty();
+    Optional<Path> otherwise = defaultFile.filter(any -> !namesMigration);
+    MigrationSpec inFile = config.read(command, otherwise);
+    MigrationSpec spec = over(inFile);
+    // A command on the command line is meant for the working directory.
+    boolean commandsAreInFile =
+        spec.hooks().equals(inFile.hooks())
+            && spec.machines().retireCommand().equals(inFile.machines().retireCommand());
     migration =
         Optional.of(
             new ConfiguredMigration(
-                over(config.read(command, defaultFile.filter(any -> !namesMigration))), access));
+                spec, access, config.find(otherwise).filter(any -> commandsAreInFile)));
   }
 
   ConfiguredMigration migration() {
@@ -233,6 +244,11 @@ public final class MigrationSettings implements AccessOptions {
    */
   MigrationBuilder builder() {
     return migration().builder();
+  }
+
+  /** Returns the harms that the options and the file accept. */
+  Consent consent() {
+    return migration().spec().run().accept();
   }
 
   private MigrationSpec over(MigrationSpec file) {
@@ -281,6 +297,7 @@ public final class MigrationSettings implements AccessOptions {
         directory.given().or(file::directory),
         timeout.or(file::timeout),
         pollInterval.or(file::pollInterval),
-        listen.or(file::listen));
+        listen.or(file::listen),
+        new Consent(Sets.union(accept.consent().accepted(), file.accept().accepted())));
   }
 }

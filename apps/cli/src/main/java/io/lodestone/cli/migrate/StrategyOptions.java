@@ -48,7 +48,7 @@ final class StrategyOptions {
       names = "--copy-users",
       description =
           "with --to-running: replace the destination's users, roles and passwords with"
-              + " the source's")
+              + " the source's; default: only if it has none, and would otherwise serve strangers")
   private Optional<Boolean> copyUsers = Optional.empty();
 
   @Option(

@@ -107,6 +107,7 @@ final class MovedBackupTest {
             "--to-endpoints=" + plan.endpoints().get(0),
             "--to-initial-cluster=m1=" + plan.peerUrls().get("m1"),
             "--to-data-dir=" + folder.resolve("new"),
+            "--accept=clients-left-behind",
             "--dir=" + folder.resolve("migration")));
   }
 

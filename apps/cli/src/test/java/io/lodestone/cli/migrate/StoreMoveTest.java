@@ -141,7 +141,7 @@ final class StoreMoveTest {
                 + to
                 + "\ndir: "
                 + folder.resolve("migration")
-                + "\nlook-interval: 200ms\nlease-grace: 10m\ncutover-command: touch "
+                + "\naccept: [two-lock-holders]\nlook-interval: 200ms\nlease-grace: 10m\ncutover-command: touch "
                 + moved
                 + "\n"
                 + destination);

@@ -179,6 +179,7 @@ final class MigrationRoundsTest {
             List.of(
                 "--dir=" + place.resolve("migration"),
                 "--keep-rollback",
+                "--accept=two-lock-holders,clients-left-behind",
                 "--lease-grace=1s",
                 "--cutover-command=touch " + place.resolve("switched"),
                 "--rollback-command=touch " + place.resolve("returned")));

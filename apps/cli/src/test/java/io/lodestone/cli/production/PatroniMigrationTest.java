@@ -92,6 +92,7 @@ final class PatroniMigrationTest {
         "--endpoints=" + source.endpoints().get(0),
         "--to-endpoints=" + destination.endpoints().get(0),
         "--to-running",
+        "--accept=two-lock-holders",
         "--lease-grace=1s",
         "--dir=" + folder.resolve("migration"),
         "--retire-command=kill -9 " + source.member(0).pid());

@@ -53,6 +53,7 @@ final class ProductionMigrationTest {
                       "--to-data-dir=" + destination.dataRoot(),
                       "--dir=" + folder.resolve("migration"),
                       "--lease-grace=5s",
+                      "--accept=two-lock-holders",
                       "--start-command=touch " + seeded,
                       "--cutover-command=touch " + switched));
 

@@ -1,5 +1,6 @@
 package io.lodestone.console.action;
 
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.console.config.ClusterConfig.MigrationConfig;
 import io.lodestone.console.monitor.Cluster;
@@ -11,6 +12,7 @@ import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.MigrationStep;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,6 +40,14 @@ public record CutoverAction(Cluster cluster) implements Action {
     return MigrationOverview.read(migration(cluster).options(), cluster.clock().instant());
   }
 
+  /** Returns the harms of a step that the migration's settings do not accept. */
+  static List<Harm> openHarms(MigrationOptions options, MigrationStep step)
+      throws IOException, InterruptedException {
+    return Migration.builder(options).build().operation(step).plan().harms().stream()
+        .filter(harm -> !options.consent().covers(harm.kind()))
+        .toList();
+  }
+
   @Override
   public String title() {
     return "Cut over";
@@ -53,19 +63,27 @@ public record CutoverAction(Cluster cluster) implements Action {
     MigrationOverview now = progress(cluster);
     return List.of(
         new Condition(
-            now.replay().isPresent(),
+            now.replay().isPresent() || (now.cutoverFailed() && now.activity().isPresent()),
             "The migration is running",
             "start it with 'lodestone migrate run'"),
         new Condition(
-            now.phase().equals(Optional.of(Phase.STEADY)),
+            now.phase().equals(Optional.of(Phase.STEADY)) || now.cutoverFailed(),
             "The destination has caught up",
             "wait for the steady phase"),
         Condition.hasLeader(cluster));
   }
 
   @Override
-  public ActionPlan plan() {
+  public ActionPlan plan() throws IOException, InterruptedException {
     MigrationOptions options = migration(cluster).options();
+    ShellCommand same =
+        new ShellCommand("lodestone migrate cutover")
+            .words("--config", migration(cluster).file().toString());
+    if (progress(cluster).cutoverFailed()) {
+      return ActionPlan.of(
+              "The clients are switched to the destination again, which has failed before.")
+          .withCommand(same);
+    }
     return ActionPlan.of(
             "First, both clusters are compared while clients keep writing. If that check fails, nothing changes.",
             "Then writes are stopped (fence: "
@@ -78,17 +96,19 @@ public record CutoverAction(Cluster cluster) implements Action {
                 ? "Later writes are copied back, so a rollback loses nothing."
                 : "keep-rollback is not set, so once the destination accepts a write, the only way back is a merge.",
             "Afterwards, " + Migration.BACKUP_REMINDER + ".")
-        .withCommand(
-            new ShellCommand("lodestone migrate cutover")
-                .words("--config", migration(cluster).file().toString()));
+        .withCommand(same)
+        .withHarms(openHarms(options, MigrationStep.REQUEST_CUTOVER));
   }
 
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
-    Migration.builder(migration(cluster).options())
-        .listener(new OpeningNotice(runner::progress))
-        .build()
-        .requestCutover();
+    MigrationOptions options = migration(cluster).options();
+    runner.run(
+        Migration.builder(options)
+            .listener(new OpeningNotice(runner::progress))
+            .build()
+            .operation(MigrationStep.REQUEST_CUTOVER),
+        options.consent());
     MigrationOverview after = progress(cluster);
     if (!after.cutOver()) {
       throw new LodestoneException(

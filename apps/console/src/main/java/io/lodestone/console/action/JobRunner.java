@@ -1,5 +1,6 @@
 package io.lodestone.console.action;
 
+import com.google.common.collect.Sets;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Outcome;
@@ -54,15 +55,29 @@ public final class JobRunner {
     return run(operation, operation.plan());
   }
 
+  /** The same for an operation whose settings accept harms too. */
+  <P extends Plan, R> R run(Operation<P, R> operation, Consent inSettings)
+      throws IOException, InterruptedException {
+    return run(
+        operation,
+        operation.plan(),
+        new Consent(Sets.union(consent.accepted(), inSettings.accepted())));
+  }
+
   /** Runs a plan, unless it names only other clusters than the one that the page showed. */
   <P extends Plan, R> R run(Operation<P, R> operation, P plan)
+      throws IOException, InterruptedException {
+    return run(operation, plan, consent);
+  }
+
+  private <P extends Plan, R> R run(Operation<P, R> operation, P plan, Consent given)
       throws IOException, InterruptedException {
     List<Target> clusters =
         plan.targets().stream().filter(Target.Cluster.class::isInstance).toList();
     if (shown.isPresent() && !clusters.isEmpty() && !clusters.contains(shown.get())) {
       throw otherCluster(shown.get(), clusters.get(0));
     }
-    Outcome<R> outcome = operation.run(plan, consent);
+    Outcome<R> outcome = operation.run(plan, given);
     shortfalls.addAll(outcome.shortfalls());
     return outcome.result();
   }

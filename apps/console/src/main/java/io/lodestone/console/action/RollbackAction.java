@@ -5,6 +5,7 @@ import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationStep;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
@@ -34,7 +35,9 @@ public record RollbackAction(Cluster cluster) implements Action {
     MigrationOverview now = CutoverAction.progress(cluster);
     Condition cutOver =
         new Condition(
-            now.cutOver() && !now.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK)),
+            now.rollbackFailed()
+                || (now.cutOver()
+                    && !now.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK))),
             "The cutover has happened",
             "there is no cutover to undo");
     return now.gaveUpRollback()
@@ -43,8 +46,16 @@ public record RollbackAction(Cluster cluster) implements Action {
   }
 
   @Override
-  public ActionPlan plan() {
+  public ActionPlan plan() throws IOException, InterruptedException {
     MigrationOptions options = CutoverAction.migration(cluster).options();
+    ShellCommand same =
+        new ShellCommand("lodestone migrate rollback")
+            .words("--config", CutoverAction.migration(cluster).file().toString());
+    if (CutoverAction.progress(cluster).rollbackFailed()) {
+      return ActionPlan.of(
+              "The clients are switched back to this cluster again, which has failed before.")
+          .withCommand(same);
+    }
     return ActionPlan.of(
             "Writes on the destination are stopped, and this cluster accepts them again.",
             CutoverAction.progress(cluster).phase().equals(Optional.of(Phase.REVERSE_SYNC))
@@ -53,14 +64,15 @@ public record RollbackAction(Cluster cluster) implements Action {
             options.hooks().rollback().isPresent()
                 ? "The rollback command then switches clients back."
                 : "No rollback command is set, so you must switch clients back yourself.")
-        .withCommand(
-            new ShellCommand("lodestone migrate rollback")
-                .words("--config", CutoverAction.migration(cluster).file().toString()));
+        .withCommand(same)
+        .withHarms(CutoverAction.openHarms(options, MigrationStep.ROLLBACK));
   }
 
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
-    Migration.builder(CutoverAction.migration(cluster).options()).build().rollback();
+    MigrationOptions options = CutoverAction.migration(cluster).options();
+    runner.run(
+        Migration.builder(options).build().operation(MigrationStep.ROLLBACK), options.consent());
     return "This cluster is in use again.";
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.console.monitor;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.client.Endpoint;
 import io.lodestone.console.request.Failure;
@@ -16,9 +17,11 @@ import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.journal.Shortfalls;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +36,7 @@ import java.util.OptionalLong;
  * @param replay how the destination follows; empty unless a process has reported it just now
  * @param rehearsedMillis how long the comparison took that was made while clients still wrote
  * @param proof how both sides were proved equal at the cutover
+ * @param switchFailed whether the clients are still to be sent to the side that takes the writes
  */
 public record MigrationOverview(
     List<String> destination,
@@ -48,7 +52,8 @@ public record MigrationOverview(
     Optional<Failure> failure,
     OptionalLong rollbackWaitedMillis,
     Optional<MigrationActivity> activity,
-    List<String> warnings) {
+    List<String> warnings,
+    boolean switchFailed) {
   /** A process that replays writes its status more often than this. */
   private static final Duration FRESH = Duration.ofSeconds(10);
 
@@ -82,16 +87,31 @@ public record MigrationOverview(
               .filter(
                   status -> report.lastFailure().isEmpty() && report.state().outcome().isEmpty())
               .map(MigrationOverview::replay);
+      Optional<Shortfall> failedSwitch = directory.failedSwitch();
       Optional<Failure> failure =
           report
               .lastFailure()
               .map(
                   message ->
-                      Failure.of(
-                          new LodestoneException(
-                              message, "fix the cause and run 'lodestone migrate run' again")));
+                      new LodestoneException(
+                          message, "fix the cause and run 'lodestone migrate run' again"))
+              .or(
+                  () ->
+                      failedSwitch.map(
+                          undone -> new LodestoneException(undone.description(), undone.hint())))
+              .map(Failure::of);
+      List<String> warnings = new ArrayList<>(directory.warnings());
+      Shortfalls.of(directory.entriesIfBegun())
+          .forEach(undone -> warnings.add(undone.description()));
       return of(
-          options, source, report, replay, failure, directory.activity(), directory.warnings());
+          options,
+          source,
+          report,
+          replay,
+          failure,
+          directory.activity(),
+          warnings,
+          failedSwitch.isPresent());
     } catch (IOException | LodestoneException e) {
       return of(
           options,
@@ -100,7 +120,8 @@ public record MigrationOverview(
           Optional.empty(),
           Optional.of(Failure.of(e)),
           Optional.empty(),
-          List.of());
+          List.of(),
+          false);
     }
   }
 
@@ -120,7 +141,8 @@ public record MigrationOverview(
       Optional<Replay> replay,
       Optional<Failure> failure,
       Optional<MigrationActivity> activity,
-      List<String> warnings) {
+      List<String> warnings,
+      boolean switchFailed) {
     MigrationState state = report.state();
     return new MigrationOverview(
         options.destination().endpoints().stream().map(Endpoint::toString).toList(),
@@ -136,7 +158,8 @@ public record MigrationOverview(
         failure,
         report.rollbackWaitedMillis(),
         activity,
-        warnings);
+        warnings,
+        switchFailed);
   }
 
   /**
@@ -157,6 +180,16 @@ public record MigrationOverview(
   public boolean gaveUpRollback() {
     return outcome.equals(Optional.of(MigrationOutcome.DONE))
         && phases.stream().anyMatch(passed -> passed.phase() == Phase.REVERSE_SYNC);
+  }
+
+  /** Whether the cutover command has failed, and can be run again. */
+  public boolean cutoverFailed() {
+    return switchFailed && !rollbackFailed();
+  }
+
+  /** Whether the rollback command has failed, and can be run again. */
+  public boolean rollbackFailed() {
+    return switchFailed && outcome.equals(Optional.of(MigrationOutcome.ROLLED_BACK));
   }
 
   /** Who still uses the side that was left; empty unless a process watches it. */

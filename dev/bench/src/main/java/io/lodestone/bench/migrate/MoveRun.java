@@ -83,6 +83,7 @@ final class MoveRun implements AutoCloseable {
                 "dir: " + folder.resolve("migration"),
                 "listen: 127.0.0.1:" + metricsPort,
                 "lease-grace: 1ms",
+                "accept: [two-lock-holders, clients-left-behind]",
                 "cutover-command: touch " + moved()));
     lines.addAll(newcomer.settings());
     lines.addAll(further);

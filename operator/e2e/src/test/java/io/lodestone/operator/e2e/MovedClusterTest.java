@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class MovedClusterTest {
   static final String MOVE =
-      "source: old, destination: new, leaseGrace: 1s, service: {name: clients, disconnectClients:"
+      "source: old, destination: new, leaseGrace: 1s, accept: [two-lock-holders, clients-left-behind], service: {name: clients, disconnectClients:"
           + " true}";
 
   /**

@@ -52,7 +52,7 @@ record ReleaseMigration(TestNamespace here, HelmRelease source, HelmRelease dest
             + source.name()
             + ", destination: "
             + destination.name()
-            + ", dryRun: true, leaseGrace: 1s, service: {disconnectClients: true, name: "
+            + ", dryRun: true, leaseGrace: 1s, accept: [two-lock-holders, clients-left-behind], service: {disconnectClients: true, name: "
             + source.service()
             + "}");
     assertThat(await("Planned").getStatus().plan)
