@@ -172,7 +172,8 @@ spec:
                   accept:
                     description: Harms to go on despite. With lost-writes, ifLost
                       also replaces a member that is ahead of the backup's newest
-                      point.
+                      point. With lost-authentication, a point is restored at which
+                      authentication was still off.
                     items:
                       type: string
                     type: array

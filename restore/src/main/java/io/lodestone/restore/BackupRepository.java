@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import com.google.common.base.Preconditions;
+import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
@@ -36,6 +37,7 @@ import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.restore.users.Passwords;
+import io.lodestone.restore.users.UserChanges;
 import io.lodestone.restore.users.UserHistory;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -46,6 +48,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -351,7 +354,7 @@ public final class BackupRepository extends RestoreSource {
       if (listener.wantsUsers()) {
         BackupPoint found =
             new BackupPoint(history.lineage(), revision, repository.tail(history.lineage()));
-        Passwords unused = keptPasswords(repository, found, listener);
+        Passwords unused = keptPasswords(repository, found, listener, shownAmongUsers -> {});
       }
       return new RestorePreview(
           revision, Optional.of(new RestorePreview.Backup(reads, intact, verdict, proof)));
@@ -398,19 +401,48 @@ public final class BackupRepository extends RestoreSource {
       // A bump has to see what is stored during the restore, so only the reading uses this view.
       Repository view = repository.forReport();
       RepositorySource history = resolve(view, point).readingAhead(objectsAhead);
-      Optional<LogTail> tail = view.tail(history.lineage());
-      long revision =
-          history.until().isEmpty() && tail.isEmpty()
-              ? atPoint(history::revision)
-              : history.until().orElseGet(() -> tail.orElseThrow().revision());
-      BackupPoint found = new BackupPoint(history.lineage(), revision, tail);
+      BackupPoint found = pointOf(view, history);
+      List<Harm> harms = new ArrayList<>();
       Runnable bytes = listener.wantsBytes() ? byteReporter(history, reads, listener) : () -> {};
-      Passwords kept = keepsPasswords ? keptPasswords(view, found, listener) : Passwords.NONE;
+      Passwords kept =
+          keepsPasswords ? keptPasswords(view, found, listener, harms::add) : Passwords.NONE;
       RevisionStream stream = kept.applyTo(atPoint(() -> history.openAtBase(Reason.INITIAL)));
-      return new OpenedSource(stream, listener, new Opened(repository, view, found, bytes, cache));
+      return new OpenedSource(
+          stream, listener, new Opened(repository, view, found, bytes, cache, harms));
     } catch (IOException | InterruptedException | RuntimeException e) {
       repository.close();
       throw e;
+    }
+  }
+
+  private static BackupPoint pointOf(Repository view, RepositorySource history) throws IOException {
+    Optional<LogTail> tail = view.tail(history.lineage());
+    long revision =
+        history.until().isEmpty() && tail.isEmpty()
+            ? atPoint(history::revision)
+            : history.until().orElseGet(() -> tail.orElseThrow().revision());
+    return new BackupPoint(history.lineage(), revision, tail);
+  }
+
+  @Override
+  List<Harm> harms(RecoveryTarget point) throws IOException, InterruptedException {
+    if (passwordsPlanned || (point.equals(RecoveryTarget.NEWEST) && lineage.isEmpty())) {
+      return List.of();
+    }
+    Consumer<String> repeatedByRestore = warning -> {};
+    try (Repository repository = open(openStore(), repeatedByRestore)) {
+      Repository view = repository.forReport();
+      BackupPoint found = pointOf(view, resolve(view, point));
+      List<Harm> harms = new ArrayList<>();
+      Passwords unused =
+          new UserHistory(view, found.lineage(), found.revision(), found.leftOutRevisions())
+              .compare(
+                  false,
+                  changes -> changes.lostAuthentication().ifPresent(harms::add),
+                  repeatedByRestore);
+      return harms;
+    } catch (NotARepositoryException e) {
+      return List.of(); // A snapshot has only one state of its users.
     }
   }
 
@@ -424,13 +456,19 @@ public final class BackupRepository extends RestoreSource {
     };
   }
 
-  private Passwords keptPasswords(Repository view, BackupPoint point, RestoreListener listener)
+  private Passwords keptPasswords(
+      Repository view, BackupPoint point, RestoreListener listener, Consumer<Harm> harms)
       throws IOException, InterruptedException {
+    Consumer<UserChanges> report =
+        changes -> {
+          listener.usersCompared(changes);
+          changes.lostAuthentication().ifPresent(harms);
+        };
     UserHistory users =
         new UserHistory(view, point.lineage(), point.revision(), point.leftOutRevisions());
     return passwordsPlanned
         ? users.keptAsPlanned(passwordsDigest)
-        : users.compare(listener.wantsUsers(), listener::usersCompared, listener::warning);
+        : users.compare(listener.wantsUsers(), report, listener::warning);
   }
 
   @Override
@@ -458,7 +496,7 @@ public final class BackupRepository extends RestoreSource {
               .at(state.revision())
               .readingAhead(objectsAhead)
               .openAtBase(Reason.INITIAL);
-      Opened owner = new Opened(repository, view, point, () -> {}, Optional.empty());
+      Opened owner = new Opened(repository, view, point, () -> {}, Optional.empty(), List.of());
       return Optional.of(new OpenedSource(state.applyTo(stream), listener, owner));
     } catch (IOException | RuntimeException e) {
       try (repository) {
@@ -590,13 +628,16 @@ public final class BackupRepository extends RestoreSource {
     private final BackupPoint point;
     private final Runnable byteReporter;
     private final Optional<DownloadCache> cache;
+    private final List<Harm> harms;
 
     Opened(
         Repository repository,
         Repository cachedView,
         BackupPoint point,
         Runnable byteReporter,
-        Optional<DownloadCache> cache) {
+        Optional<DownloadCache> cache,
+        List<Harm> harms) {
+      this.harms = harms;
       this.repository = repository;
       this.cachedView = cachedView;
       this.point = point;
@@ -622,6 +663,11 @@ public final class BackupRepository extends RestoreSource {
     }
 
     /** A plain restore of the newest point writes nothing: its cluster shows what it continues. */
+    @Override
+    public List<Harm> harms() {
+      return harms;
+    }
+
     @Override
     public void recordSuccession(long clusterId, long bump, Consumer<String> warnings) {
       if (recording && (bump > 0 || isEarlier(repository, point))) {

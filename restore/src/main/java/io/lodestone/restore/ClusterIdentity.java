@@ -5,6 +5,7 @@ import io.lodestone.api.Harm;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.revisions.RevisionSink;
+import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -12,7 +13,6 @@ import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.digest.StateDigest;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -101,24 +101,48 @@ final class ClusterIdentity {
     }
   }
 
-  /** Whoever names the token of the source's cluster asks for that cluster's ids. */
   private void compareWithSource() {
+    Optional<Harm> harm = oldMembers(target, sourceCluster, sourceMembers);
+    repeatsSource = harm.isPresent();
+    consent.require(harm.stream().toList());
+  }
+
+  /** Reads the source's members from the beginning of a base, and compares their ids. */
+  static Optional<Harm> oldMembers(DataDirectories target, RevisionStream base)
+      throws IOException, InterruptedException {
+    long sourceCluster = 0;
+    Set<Long> sourceMembers = new TreeSet<>();
+    for (StreamItem item = base.next();
+        item instanceof BaseStart || item instanceof SideState;
+        item = base.next()) {
+      if (item instanceof BaseStart start) {
+        sourceCluster = start.origin().clusterId();
+        sourceMembers.clear();
+      } else if (item instanceof MemberState row) {
+        sourceMembers.add(row.member().getID());
+      }
+    }
+    return oldMembers(target, sourceCluster, sourceMembers);
+  }
+
+  /** Whoever names the token of the source's cluster asks for that cluster's ids. */
+  private static Optional<Harm> oldMembers(
+      DataDirectories target, long sourceCluster, Set<Long> sourceMembers) {
+    ClusterSpec cluster = target.cluster();
     Set<Long> members =
         cluster.membersById().stream().map(Member::getID).collect(Collectors.toSet());
-    repeatsSource =
-        target.ids() == DataDirectories.Ids.NEW_UNLESS_TOKEN_REPEATS
-            && (cluster.clusterId() == sourceCluster || members.equals(sourceMembers));
-    if (repeatsSource) {
-      consent.require(
-          List.of(
-              new Harm(
-                  Harm.Kind.OLD_MEMBERS,
-                  "this token repeats the id of the old cluster, "
-                      + Long.toHexString(cluster.clusterId())
-                      + ", so an old member, or one that is restored with other data, could join"
-                      + " the new cluster and give different answers",
-                  "leave out the token, or choose another")));
+    if (target.ids() != DataDirectories.Ids.NEW_UNLESS_TOKEN_REPEATS
+        || (cluster.clusterId() != sourceCluster && !members.equals(sourceMembers))) {
+      return Optional.empty();
     }
+    return Optional.of(
+        new Harm(
+            Harm.Kind.OLD_MEMBERS,
+            "this token repeats the id of the old cluster, "
+                + Long.toHexString(cluster.clusterId())
+                + ", so an old member, or one that is restored with other data, could join"
+                + " the new cluster and give different answers",
+            "leave out the token, or choose another"));
   }
 
   private String extension() {

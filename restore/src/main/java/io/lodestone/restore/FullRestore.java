@@ -6,8 +6,13 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
+import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.auth.Bcrypt;
 import io.lodestone.etcdfile.wal.LeaseCheckpoints;
 import io.lodestone.repository.ClusterStart;
@@ -27,6 +32,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -123,6 +130,64 @@ public final class FullRestore {
    */
   @CanIgnoreReturnValue
   public RestoreResult run() throws IOException, InterruptedException {
+    RestoreResult result = operation().run(consent).result();
+    if (result.lacksV2Keys()) {
+      restore.listener().v2KeysLeftOut();
+    }
+    return result;
+  }
+
+  /** Returns {@link #run} as an operation. Its plan reads at most the beginnings of bases. */
+  public Operation<Plan, RestoreResult> operation() {
+    return new Operation<>() {
+      @Override
+      public Plan plan() throws IOException, InterruptedException {
+        return new Plan.Simple(
+            target.paths().stream().<Target>map(Target.LocalPath::new).toList(),
+            Interrupts.checked(FullRestore.this::harms));
+      }
+
+      @Override
+      public RestoreResult act(Plan plan, Consent given) throws IOException, InterruptedException {
+        return accepting(given).restoreIfFree();
+      }
+
+      @Override
+      public List<Shortfall> prove(Plan plan, RestoreResult result) {
+        return result.lacksV2Keys()
+            ? List.of(
+                new Shortfall(
+                    V2Note.NOT_RESTORED,
+                    "if the v2 keys are needed, export them from an old member"))
+            : List.of();
+      }
+    };
+  }
+
+  /**
+   * A target that is not free needs no consent: the run cleans up after killed ones, and refuses
+   * it.
+   */
+  private List<Harm> harms() throws IOException, InterruptedException {
+    if (!target.isFree()) {
+      return List.of();
+    }
+    List<Harm> harms = new ArrayList<>(restore.source().harms(restore.point()));
+    if (target instanceof DataDirectories directories
+        && directories.ids() == DataDirectories.Ids.NEW_UNLESS_TOKEN_REPEATS) {
+      RestoreListener repeatedByRun =
+          new RestoreListener() {
+            @Override
+            public void warning(String text) {}
+          };
+      try (OpenedSource source = restore.reportingTo(repeatedByRun).open(Optional.empty())) {
+        ClusterIdentity.oldMembers(directories, source).ifPresent(harms::add);
+      }
+    }
+    return harms;
+  }
+
+  private RestoreResult restoreIfFree() throws IOException, InterruptedException {
     RestoreLeftovers.deletePartialData(target);
     try {
       check();
@@ -144,6 +209,7 @@ public final class FullRestore {
         Closer held = Closer.create();
         OpenedSource source = Interrupts.checked(() -> reading.open(downloads(folders, held)));
         RevisionStream state = new NewClusterState(source, restore).open()) {
+      consent.require(source.harms());
       source.laterLineages().ifPresent(restore.listener()::lineageReplaced);
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
@@ -169,7 +235,7 @@ public final class FullRestore {
       }
       folders.keep();
       warnOfUnknownRevisions(source, transfer);
-      source.history().ifPresent(this::reportV2Keys);
+      boolean lacksV2Keys = source.history().filter(this::hadV2Keys).isPresent();
       source.recordRestore();
       start.ifPresent(source::recordStart);
       OptionalLong clusterId = identity.stream().mapToLong(ClusterIdentity::clusterId).findAny();
@@ -183,7 +249,8 @@ public final class FullRestore {
           transfer,
           rules.startRevision(transfer.revision()) - transfer.revision(),
           leftOut,
-          clusterId);
+          clusterId,
+          lacksV2Keys);
     }
   }
 
@@ -233,15 +300,14 @@ public final class FullRestore {
     }
   }
 
-  private void reportV2Keys(RepositorySource history) {
+  private boolean hadV2Keys(RepositorySource history) {
     try {
-      if (V2Note.read(history.notes()).hasKeys()) {
-        restore.listener().v2KeysLeftOut();
-      }
+      return V2Note.read(history.notes()).hasKeys();
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       restore
           .listener()
           .warning("cannot tell whether the cluster had v2 keys: " + FailureText.of(e));
+      return false;
     }
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.restore;
 
 import com.google.common.io.Closer;
 import io.lodestone.api.FailureText;
+import io.lodestone.api.Harm;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.leases.LaterLog;
@@ -19,6 +20,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -65,6 +67,10 @@ final class OpenedSource implements RevisionStream {
       return Optional.empty();
     }
 
+    default List<Harm> harms() {
+      return List.of();
+    }
+
     default void verify() throws IOException {}
 
     default void reportBytes() {}
@@ -98,6 +104,11 @@ final class OpenedSource implements RevisionStream {
   /** Returns the point's lineage, if the source is a repository. */
   Optional<RepositorySource> history() {
     return owner.history();
+  }
+
+  /** Returns the harms of making a cluster of this point. */
+  List<Harm> harms() {
+    return owner.harms();
   }
 
   /** Fails if the source is a snapshot that does not match its checksum. */

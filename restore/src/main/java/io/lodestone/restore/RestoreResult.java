@@ -10,13 +10,18 @@ import org.jspecify.annotations.NullMarked;
  * @param bumpRevisions how many revisions the target skips
  * @param leftOutRevisions how many revisions the source has after the restored one; 0 if unknown
  * @param clusterId the id of the new cluster, if data directories for etcd were written
+ * @param lacksV2Keys whether the backed-up cluster had v2 keys, which no backup contains
  */
 @NullMarked
 public record RestoreResult(
-    TransferReport transfer, long bumpRevisions, long leftOutRevisions, OptionalLong clusterId) {
+    TransferReport transfer,
+    long bumpRevisions,
+    long leftOutRevisions,
+    OptionalLong clusterId,
+    boolean lacksV2Keys) {
   /** A result without a cluster id. */
   public RestoreResult(TransferReport transfer, long bumpRevisions, long leftOutRevisions) {
-    this(transfer, bumpRevisions, leftOutRevisions, OptionalLong.empty());
+    this(transfer, bumpRevisions, leftOutRevisions, OptionalLong.empty(), false);
   }
 
   /** Returns the revision at which the new cluster starts. */

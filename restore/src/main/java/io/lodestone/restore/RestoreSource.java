@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import io.lodestone.api.Harm;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.LogEnd;
 import io.lodestone.repository.RecoveryTarget;
@@ -13,6 +14,7 @@ import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -109,6 +111,11 @@ public abstract class RestoreSource {
   /** Returns this source with the passwords that a full restore gives its users. */
   RestoreSource forFullRestore() {
     return this;
+  }
+
+  /** Returns the {@link OpenedSource#harms} without opening the stream. */
+  List<Harm> harms(RecoveryTarget point) throws IOException, InterruptedException {
+    return List.of();
   }
 
   /** Returns whether {@link #open} has a use for a folder of downloads. */

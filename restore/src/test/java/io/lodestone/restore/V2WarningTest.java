@@ -2,6 +2,7 @@ package io.lodestone.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.api.Consent;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.V2Note;
 import io.lodestone.repository.objects.ObjectStores;
@@ -40,5 +41,12 @@ final class V2WarningTest implements RestoreListener {
         .run();
 
     assertThat(warnings.contains(V2Note.NOT_RESTORED)).isEqualTo(noted);
+    assertThat(
+            Restore.from(RestoreSource.repository(address))
+                .into(RestoreTarget.snapshotFile(folder.resolve("again.db")))
+                .operation()
+                .run(Consent.NONE)
+                .isComplete())
+        .isEqualTo(!noted);
   }
 }

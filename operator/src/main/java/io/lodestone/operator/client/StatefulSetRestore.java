@@ -1,6 +1,7 @@
 package io.lodestone.operator.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.lodestone.api.Consent;
@@ -8,6 +9,7 @@ import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
+import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.settings.InvalidConfigException;
@@ -69,6 +71,56 @@ public final class StatefulSetRestore {
 
   public boolean hasBackup() {
     return backup.isPresent();
+  }
+
+  /**
+   * Returns the harm of a plan that may be about to replace another cluster than the backup's.
+   * kubectl's context alone has chosen the StatefulSet, and its namesakes elsewhere even have the
+   * same cluster id. So it must have this backup as its own, or else serve no data.
+   */
+  Optional<Harm> otherCluster(RestoreResource plan) {
+    String lineage = plan.getStatus().point.orElseThrow().lineage();
+    if (backup
+        .filter(
+            own ->
+                own.getSpec().repository().address().equals(repositoryAddress())
+                    || own.getStatus().lineage.equals(Optional.of(lineage)))
+        .isPresent()) {
+      return Optional.empty();
+    }
+    return backup
+        .map(own -> "it is backed up to " + own.getSpec().repository().address())
+        .or(
+            () ->
+                Conditions.unmet(plan).stream()
+                    .filter(one -> one.getType().equals(EtcdRestoreStatus.MEMBERS_ARE_EMPTY))
+                    .map(Condition::getMessage)
+                    .findFirst())
+        .or(
+            () ->
+                Optional.of("it has no EtcdBackup, and may be in use")
+                    .filter(any -> isReplacedUnseen(plan)))
+        .map(
+            sign ->
+                new Harm(
+                    Harm.Kind.LOST_KEYS,
+                    "all keys of "
+                        + client.name()
+                        + " at "
+                        + client.server()
+                        + " would be replaced, but it may be another cluster than the backup's: "
+                        + sign,
+                    "check kubectl's current context"));
+  }
+
+  /** The operator does not ask members that are to be replaced in any case. */
+  private boolean isReplacedUnseen(RestoreResource plan) {
+    return plan.getSpec()
+            .volumes()
+            .orElseThrow()
+            .replace()
+            .equals(Optional.of(EtcdRestoreSpec.ReplacePolicy.ALWAYS))
+        && client.statefulSet().getSpec().getReplicas() > 0;
   }
 
   public String repositoryAddress() {
@@ -196,12 +248,14 @@ public final class StatefulSetRestore {
         .put("bumpRevision", true)
         .put("dropLeasedKeys", options.dropLeasedKeys())
         .put("resetRootPassword", options.resetRootPassword());
-    if (options.consent().covers(Harm.Kind.LOST_WRITES)) {
-      Manifests.spec(manifest)
-          .withObjectProperty("volumes")
-          .putArray("accept")
-          .add(Harm.Kind.LOST_WRITES.label());
-    }
+    Stream.of(Harm.Kind.LOST_WRITES, Harm.Kind.LOST_AUTHENTICATION)
+        .filter(options.consent()::covers)
+        .forEach(
+            kind ->
+                Manifests.spec(manifest)
+                    .withObjectProperty("volumes")
+                    .withArrayProperty("accept")
+                    .add(kind.label()));
     return manifest;
   }
 

@@ -83,7 +83,7 @@ public final class SubmittedRestore {
                 patience,
                 this::progress,
                 now -> reached.test(now) || hasEnded(now) || isRefused(now));
-    if (reached.test(restore) || Conditions.isReady(restore)) {
+    if (reached.test(restore) || Conditions.isReady(restore) || isIncomplete(restore)) {
       return restore;
     }
     if (isRefused(restore) && !restore.getSpec().planOnly()) {
@@ -93,14 +93,26 @@ public final class SubmittedRestore {
     throw failure(restore);
   }
 
+  static boolean isIncomplete(RestoreResource restore) {
+    return restore.getSpec().volumes().isPresent()
+        && Conditions.reason(restore).equals(EtcdRestoreStatus.INCOMPLETE);
+  }
+
   private static List<Harm> harms(RestoreResource ended) {
-    return Conditions.reason(ended).equals(EtcdRestoreStatus.MEMBER_IS_AHEAD)
-        ? List.of(
-            new Harm(
-                Harm.Kind.LOST_WRITES,
-                Conditions.remark(Conditions.message(ended)).text(),
-                "to keep those writes, bring a quorum back, or copy that member's data first"))
-        : List.of();
+    String text = Conditions.remark(Conditions.message(ended)).text();
+    return switch (Conditions.reason(ended)) {
+      case EtcdRestoreStatus.MEMBER_IS_AHEAD ->
+          List.of(
+              new Harm(
+                  Harm.Kind.LOST_WRITES,
+                  text,
+                  "to keep those writes, bring a quorum back, or copy that member's data first"));
+      case EtcdRestoreStatus.AUTHENTICATION_IS_LOST ->
+          List.of(
+              new Harm(
+                  Harm.Kind.LOST_AUTHENTICATION, text, "choose a point after it was turned on"));
+      default -> List.of();
+    };
   }
 
   /** Whether the restore has found that the backup's own cluster still runs elsewhere. */

@@ -145,7 +145,8 @@ public record EtcdRestoreSpec(
           boolean resetRootPassword,
       @JsonPropertyDescription(
               "Harms to go on despite. With lost-writes, ifLost also replaces a member that is"
-                  + " ahead of the backup's newest point.")
+                  + " ahead of the backup's newest point. With lost-authentication, a point is"
+                  + " restored at which authentication was still off.")
           @JsonInclude(JsonInclude.Include.NON_EMPTY)
           List<String> accept) {
     public IntoVolumes(

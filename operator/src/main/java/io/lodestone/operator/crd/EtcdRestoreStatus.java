@@ -18,6 +18,15 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   /** The condition that is false while the backup's own cluster still runs elsewhere. */
   public static final String ORIGINAL_IS_GONE = "OriginalIsGone";
 
+  /** The reason of a restore that has refused a point at which authentication was still off. */
+  public static final String AUTHENTICATION_IS_LOST = "AuthenticationIsLost";
+
+  /** The reason of a restore that has run to its end, and has left something undone or unproved. */
+  public static final String INCOMPLETE = "Incomplete";
+
+  /** The condition that is false if members serve data of their own, though none of the point. */
+  public static final String MEMBERS_ARE_EMPTY = "MembersAreEmpty";
+
   @JsonPropertyDescription(
       "Pending until the point is found and the target can be written, then Restoring;"
           + " Starting while members start on restored volumes; Completed. Failed if the"

@@ -1,12 +1,16 @@
 package io.lodestone.operator.restore;
 
+import io.lodestone.api.Harm;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreListener;
 import io.lodestone.restore.users.RecordedUsers;
+import io.lodestone.restore.users.UserChanges;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -19,7 +23,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record BackupComparison(
-    List<MemberList.Entry> members, Optional<Assessment> lockout, Assessment login) {
+    List<MemberList.Entry> members,
+    Optional<Assessment> lockout,
+    Assessment login,
+    List<Harm> harms) {
 
   /** Reads the beginning of the point's base. */
   static BackupComparison read(
@@ -30,11 +37,21 @@ public record BackupComparison(
 
   private static BackupComparison read(Restore restore, LoginCheck logins, boolean resetsRoot)
       throws IOException, InterruptedException {
-    RecordedUsers users = restore.recordedUsers();
+    List<Harm> harms = new ArrayList<>();
+    RestoreListener listener =
+        new RestoreListener() {
+          @Override
+          public void usersCompared(UserChanges changes) {
+            RestoreListener.super.usersCompared(changes);
+            changes.lostAuthentication().ifPresent(harms::add);
+          }
+        };
+    RecordedUsers users = restore.reportingTo(listener).recordedUsers();
     return new BackupComparison(
         restore.recordedMembers().members(),
         logins.refusal(users, resetsRoot),
-        logins.outcome(users, resetsRoot));
+        logins.outcome(users, resetsRoot),
+        List.copyOf(harms));
   }
 
   /** Reads the beginning of a lineage's newest base. */

@@ -9,6 +9,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ConditionException;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,18 @@ record QuorumCheck(
   /** Whether the cluster works, and has at least this revision. */
   boolean serves(long point) {
     return revision.filter(newest -> newest >= point).isPresent();
+  }
+
+  /** A release that was just installed is at revision 1. Any other may be the wrong cluster. */
+  Assessment assessEmptiness() {
+    return revision
+        .filter(newest -> newest > 1)
+        .map(
+            newest ->
+                Assessment.no(
+                    "MembersHaveData",
+                    "the members have a quorum and data of their own, at revision " + newest))
+        .orElseGet(() -> Assessment.yes("NoDataServed", "the members serve no data"));
   }
 
   /** Fails if the members that the operator cannot reach may well be a quorum. */

@@ -1,6 +1,9 @@
 package io.lodestone.operator.restore;
 
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Outcome;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.EtcdDatabase;
@@ -209,15 +212,19 @@ final class RestoreAttempt {
             .reportingTo(new Reading())
             .into(RestoreTarget.snapshotFile(stateFile()))
             .withBump(RevisionBump.of(volume.bumpRevisions()));
-    RestoreResult read =
+    // The operator has refused the point unless that is accepted, and all volumes must get it.
+    Outcome<RestoreResult> read =
         volume
             .rootPassword()
             .map(root -> toFile.withRootPassword(root.entry().read(mounts.secrets()), root.salt()))
             .orElse(toFile)
-            .run();
+            .operation()
+            .run(Consent.to(Harm.Kind.LOST_AUTHENTICATION));
+    progress.shortfalls =
+        read.shortfalls().stream().map(one -> one.description() + "; " + one.hint()).toList();
     progress.hash = Optional.of(hash(stateFile()));
     progress.databaseBytes = Optional.of(Files.size(stateFile()));
-    return read.transfer().records();
+    return read.result().transfer().records();
   }
 
   private void write(RestoreTarget target, long allRows) throws IOException, InterruptedException {

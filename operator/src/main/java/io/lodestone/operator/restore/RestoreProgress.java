@@ -3,6 +3,7 @@ package io.lodestone.operator.restore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -32,6 +33,9 @@ final class RestoreProgress {
 
   /** The size of a member's database, once the point has been read. */
   @JsonProperty Optional<Long> databaseBytes = Optional.empty();
+
+  /** What the restore of a volume has left undone, each with its hint. */
+  @JsonProperty List<String> shortfalls = List.of();
 
   /** Whether the restored data are in the volume, beside the old data that they will replace. */
   @JsonProperty boolean staged;

@@ -1,6 +1,8 @@
 package io.lodestone.operator.restore;
 
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.lodestone.api.Harm;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.operator.access.AccessSettings;
@@ -45,6 +47,9 @@ import java.util.stream.Stream;
 public final class RestoreReconciler extends ResourceReconciler<RestoreResource> {
   /** A dry run has a Job of its own, so that its report is never taken for the real run's. */
   private static final String DRY_RUN = "dry-run";
+
+  /** The reason of the condition in which the Jobs' shortfalls outlast the Jobs. */
+  private static final String DATA_LEFT_OUT = "DataLeftOut";
 
   private final BackgroundCalls<RestorePoints.Found> points = backgroundCalls(Assessment.RETRYING);
   private final BackgroundCalls<BackupComparison> backups = backgroundCalls(Assessment.RETRYING);
@@ -117,6 +122,21 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     BackupComparison backup = reply.value().get();
     volumes.checks().requireMatch(backup.members());
     resource.setCondition(LoginCheck.CONDITION, backup.lockout().orElse(backup.login()));
+    for (Harm harm : backup.harms()) {
+      if (!volumes.spec().accept().contains(harm.kind().label())) {
+        resource.getStatus().phase = RestorePhase.FAILED;
+        resource.setReady(
+            Assessment.no(
+                EtcdRestoreStatus.AUTHENTICATION_IS_LOST,
+                harm.description()
+                    + "; "
+                    + harm.alternative()
+                    + ", or create the restore again with volumes.accept: ["
+                    + harm.kind().label()
+                    + "]"));
+        return false;
+      }
+    }
     backup.lockout().ifPresent(resource::setReady);
     return backup.lockout().isEmpty();
   }
@@ -154,6 +174,9 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
                     + describe(resource)
                     + ", create a restore with volumes.replace: always"));
         return AT_ONCE;
+      }
+      if (resource.getSpec().repository().isPresent()) {
+        resource.setCondition(EtcdRestoreStatus.MEMBERS_ARE_EMPTY, check.assessEmptiness());
       }
       check.requireConclusive(pods, pods.pods(operator.client()));
       Optional<MemberAhead> ahead = MemberAhead.among(check.revisions(), volumes);
@@ -378,6 +401,10 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     status.keys = report.keys;
     status.keyNames = report.keyNames;
     if (report.hash.isPresent()) {
+      if (!report.shortfalls.isEmpty()) {
+        resource.setCondition(
+            "HasAllData", Assessment.no(DATA_LEFT_OUT, String.join(". Also, ", report.shortfalls)));
+      }
       status.phase = RestorePhase.STARTING;
       status.stopsMembers = status.stopsMembers.map(any -> false);
     } else if (report.keys.isPresent()) {
@@ -482,11 +509,34 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
                       "Starting",
                       "the members respond; waiting for the readiness probe of "
                           + String.join(", ", unready))));
-    } else if (status.hashKvEqual.isPresent()) {
-      proved(resource);
     } else {
-      complete(resource, "the members compacted before they could be compared with ");
+      completeVolumes(resource);
     }
+  }
+
+  /** A restore that has left something undone or unproved ends without becoming ready. */
+  private static void completeVolumes(RestoreResource resource) {
+    EtcdRestoreStatus status = resource.getStatus();
+    Optional<String> shortfall =
+        status.conditions.stream()
+            .filter(
+                one ->
+                    List.of(DATA_LEFT_OUT, VolumeChecks.QUOTA_EXCEEDED).contains(one.getReason()))
+            .map(Condition::getMessage)
+            .findFirst()
+            .or(
+                () ->
+                    Optional.of(
+                            "the members compacted before they could be compared with "
+                                + describe(resource)
+                                + "; compare them with each other")
+                        .filter(any -> status.hashKvEqual.isEmpty()));
+    if (shortfall.isEmpty()) {
+      proved(resource);
+      return;
+    }
+    status.phase = RestorePhase.COMPLETED;
+    resource.setReady(Assessment.no(EtcdRestoreStatus.INCOMPLETE, shortfall.get()));
   }
 
   private static void proved(RestoreResource resource) {

@@ -34,6 +34,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record VolumeChecks(
     References references, ClusterResource cluster, IntoVolumes spec, DataVolume volume) {
+  /** The reason for a database that is too large for the members to take writes. */
+  static final String QUOTA_EXCEEDED = "QuotaExceeded";
 
   /** Returns the checks for replacing the data of so many members, with the pods' own settings. */
   public static VolumeChecks ofPods(
@@ -215,9 +217,11 @@ public record VolumeChecks(
   }
 
   Assessment assessQuota(long databaseBytes) {
-    return BackendQuota.of(volume.flag(BackendQuota.SETTING))
+    BackendQuota quota = BackendQuota.of(volume.flag(BackendQuota.SETTING));
+    String reason = quota.isExceededBy(databaseBytes) ? QUOTA_EXCEEDED : "QuotaTooSmall";
+    return quota
         .shortage("each member", databaseBytes)
-        .map(shortage -> Assessment.no("QuotaTooSmall", shortage.textWithHint()))
+        .map(shortage -> Assessment.no(reason, shortage.textWithHint()))
         .orElseGet(
             () -> Assessment.yes("RoomForWrites", "the data leave room in the members' quota"));
   }

@@ -1,8 +1,13 @@
 package io.lodestone.restore.drill;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -149,7 +154,50 @@ public final class RepositoryDrill {
    * of the source cluster up to that point. Fails if it meets damage.
    */
   public Outcome run(RepositorySource source) throws IOException, InterruptedException {
-    return run(source, RestoredEtcdCheck.NONE);
+    return of(source).run(Consent.NONE).result();
+  }
+
+  /** Returns the drill of {@code source} as an operation, which changes only the recorded proof. */
+  public Operation<Plan, Outcome> of(RepositorySource source) {
+    return new Operation<>() {
+      @Override
+      public Plan plan() {
+        return new Plan.Simple(new Target.Backup(repository.location()));
+      }
+
+      @Override
+      public Outcome act(Plan plan, Consent consent) throws IOException, InterruptedException {
+        return RepositoryDrill.this.run(source, RestoredEtcdCheck.NONE);
+      }
+
+      @Override
+      public List<Shortfall> prove(Plan plan, Outcome outcome) {
+        return shortfalls(outcome.report());
+      }
+    };
+  }
+
+  private static List<Shortfall> shortfalls(DrillReport report) {
+    String revision = "revision " + report.transfer().revision();
+    if (!report.proved()) {
+      return List.of(
+          new Shortfall(
+              report.violations().isEmpty()
+                  ? "the data restored at " + revision + " does not match what was backed up"
+                  : "the drill of "
+                      + revision
+                      + " failed: "
+                      + String.join("; ", report.violations()),
+              "take a new base, then repeat the drill"));
+    }
+    return report.source().filter(answer -> answer.hash().isEmpty()).isPresent()
+        ? List.of(
+            new Shortfall(
+                "the running cluster has compacted past "
+                    + revision
+                    + ", so it could not be compared",
+                "let the backup catch up, and drill its newest point"))
+        : List.of();
   }
 
   Outcome run(RepositorySource source, RestoredEtcdCheck further)

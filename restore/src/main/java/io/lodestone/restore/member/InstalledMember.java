@@ -12,10 +12,10 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.Operation;
+import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
-import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.machine.os.OpenFiles;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.machine.systemd.EnabledUnits;
@@ -230,7 +230,7 @@ final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public List<String> enableUnits(Path folder) throws IOException, InterruptedException {
+  public List<Remark> enableUnits(Path folder) throws IOException, InterruptedException {
     return new EnabledUnits(machine, installation(), folder).enable();
   }
 

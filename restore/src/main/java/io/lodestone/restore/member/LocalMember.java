@@ -4,8 +4,8 @@ import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.MachinePreparation;
+import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
-import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.peers.Peers;
 import io.lodestone.restore.recover.HashProof;
 import io.lodestone.restore.recover.RecoveryHost;
@@ -120,7 +120,7 @@ public interface LocalMember extends AutoCloseable {
       throws IOException, InterruptedException;
 
   /** Enables its units, records them in this folder, and returns warnings. */
-  List<String> enableUnits(Path folder) throws IOException, InterruptedException;
+  List<Remark> enableUnits(Path folder) throws IOException, InterruptedException;
 
   /** Takes {@link #enableUnits} back. */
   void disableUnits(Installation installation, Path folder)

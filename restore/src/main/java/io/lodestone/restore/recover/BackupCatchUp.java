@@ -55,7 +55,7 @@ final class BackupCatchUp {
   void store() throws InterruptedException {
     try (OutageJournals journals = open()) {
       for (OutageJournals.Found found : pending) {
-        journals.store(found).ifPresent(failure -> leaveOut(found, failure));
+        journals.store(found).ifPresent(failure -> leaveOut(found.revision(), failure));
       }
     }
     pending.clear();
@@ -66,13 +66,15 @@ final class BackupCatchUp {
     List<String> unused = pending();
     pending.forEach(
         found ->
-            leaveOut(found, found.describe() + ", and the plan that has begun leaves them out"));
+            leaveOut(
+                found.revision(),
+                found.describe() + ", and the plan that has begun leaves them out"));
     pending.clear();
   }
 
-  private void leaveOut(OutageJournals.Found found, String description) {
+  private void leaveOut(long revision, String description) {
     listener.warning(description);
-    leftOut.add(new LeftOut(found.revision(), description));
+    leftOut.add(new LeftOut(revision, description));
   }
 
   /** Describes the journals that will not be stored, and that go beyond this revision. */
@@ -98,8 +100,13 @@ final class BackupCatchUp {
     try {
       return journals.find(host.name(), host.steps());
     } catch (IOException | UncheckedIOException | LodestoneException e) {
-      listener.warning(
-          "cannot look for an outage journal on " + host.name() + ": " + FailureText.of(e));
+      // An unread journal may reach any revision.
+      leaveOut(
+          Long.MAX_VALUE,
+          "cannot look for an outage journal on "
+              + host.name()
+              + ", which may have later writes: "
+              + FailureText.of(e));
       return List.of();
     }
   }

@@ -11,8 +11,8 @@ import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MachinePreparation;
+import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
-import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.member.DataPlace;
 import io.lodestone.restore.member.DataSwap;
 import io.lodestone.restore.member.LocalMember;
@@ -426,9 +426,7 @@ final class LocalHost implements RecoveryHost {
             .map(state::replacedFiles)
             .toList();
     List<Remark> remarks = new ArrayList<>();
-    member
-        .enableUnits(state.enabledUnits(journal().aside()))
-        .forEach(text -> remarks.add(Remark.fact(text)));
+    member.enableUnits(state.enabledUnits(journal().aside())).forEach(remarks::add);
     remarks.addAll(member.startDependents(changedFiles, DeletedNodes.NONE, timeout));
     return remarks;
   }

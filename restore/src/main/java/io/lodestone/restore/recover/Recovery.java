@@ -4,6 +4,10 @@ import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Outcome;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
@@ -32,20 +36,22 @@ import java.util.Optional;
  * RecoverySource backup = RecoverySource.repository("s3://backups/prod", keyset, Optional.empty());
  * try (Recovery recovery = Recovery.from(backup).at(RecoveryTarget.of(noon), "noon")) {
  *   RecoveryOverview overview = recovery.plan(); // changes nothing
- *   recovery.run();
- *   List<Shortfall> undone = recovery.outcome().shortfalls();
+ *   List<Shortfall> undone = recovery.run(overview, Consent.NONE).shortfalls();
  * }
  * }</pre>
  *
  * <p>After a failure or a kill, the same calls continue. Old data are never deleted, and {@link
  * #undo} brings them back. Set the options first. Confined to one thread.
  */
-public final class Recovery implements AutoCloseable {
+public final class Recovery implements Operation<RecoveryOverview, Recovery.Result>, AutoCloseable {
   private final RecoveryOptions options;
   private final RecoveryContext context;
   private final RecoveryJob job;
   private final UndoJob undo;
   private Optional<RecoveryOutcome> outcome = Optional.empty();
+
+  /** The members of a recovery or an undo that has run to its end, and how it turned out. */
+  public record Result(List<RecoveredMember> members, RecoveryOutcome outcome) {}
 
   private Recovery(RecoverySource source) {
     this.options = new RecoveryOptions(source);
@@ -265,14 +271,14 @@ public final class Recovery implements AutoCloseable {
     return new Rejoin(context.openRejoin(clientUrls));
   }
 
-  /** Describes the outage journals on the machines that {@link #run} adds to the backup first. */
-  public List<String> outageJournals() throws IOException, InterruptedException {
-    return job.outageJournals();
+  /** Returns {@link #storeOutageJournals} as an operation, whose plan names the journals. */
+  public OutageJournalStorage outageJournalStorage() {
+    return new OutageJournalStorage(job, options.source);
   }
 
   /**
    * Does the first step of {@link #run} ahead of it, so that the {@link #moments} and the {@link
-   * #plan} include the changes in the {@link #outageJournals}. Fails if the cluster is healthy.
+   * #plan} include the changes in the outage journals. Fails if the cluster is healthy.
    */
   public void storeOutageJournals() throws IOException, InterruptedException {
     job.storeOutageJournals();
@@ -280,13 +286,14 @@ public final class Recovery implements AutoCloseable {
 
   /** Returns the harms of the {@link #plan}. {@link #run} refuses those that are not accepted. */
   public List<Harm> harms() throws IOException, InterruptedException {
-    return job.harms();
+    return plan().harms();
   }
 
   /**
    * Returns what {@link #run} will do, and changes nothing. Fails if the cluster still has a
-   * quorum. Once {@link #outageJournals} are stored, the plan is made again, and may reach further.
+   * quorum. Once outage journals are stored, the plan is made again, and may reach further.
    */
+  @Override
   public RecoveryOverview plan() throws IOException, InterruptedException {
     return job.plan();
   }
@@ -317,13 +324,29 @@ public final class Recovery implements AutoCloseable {
    */
   @CanIgnoreReturnValue
   public List<RecoveredMember> run() throws IOException, InterruptedException {
-    return keep(job.run());
+    return keep(run(options.consent));
   }
 
-  private List<RecoveredMember> keep(RecoveryRun.Result result) {
-    outcome = Optional.of(result.outcome());
-    result.outcome().shortfalls().forEach(options.listener::fellShort);
-    return result.members();
+  @Override
+  public Outcome<Result> run(Consent consent) throws IOException, InterruptedException {
+    return run(job.planForRun(), consent);
+  }
+
+  @Override
+  public Result act(RecoveryOverview plan, Consent consent)
+      throws IOException, InterruptedException {
+    return job.act(plan, consent);
+  }
+
+  @Override
+  public List<Shortfall> prove(RecoveryOverview plan, Result result) {
+    return result.outcome().shortfalls();
+  }
+
+  private List<RecoveredMember> keep(Outcome<Result> ended) {
+    outcome = Optional.of(ended.result().outcome());
+    ended.shortfalls().forEach(options.listener::fellShort);
+    return ended.result().members();
   }
 
   /** Returns what {@link #run} or {@link #undo} has left undone or unproved. Call it afterwards. */
@@ -338,7 +361,7 @@ public final class Recovery implements AutoCloseable {
 
   /** Returns what {@link #undo} will do. Stops and moves nothing. */
   public UndoOverview planUndo() throws IOException, InterruptedException {
-    return undo.planUndo();
+    return undo.plan();
   }
 
   /**
@@ -348,7 +371,12 @@ public final class Recovery implements AutoCloseable {
    */
   @CanIgnoreReturnValue
   public List<RecoveredMember> undo() throws IOException, InterruptedException {
-    return keep(undo.run());
+    return keep(undo.run(options.consent));
+  }
+
+  /** Returns {@link #undo} as an operation. */
+  public Operation<UndoOverview, Result> undoing() {
+    return undo;
   }
 
   /** Returns whether a rejoin has stopped this machine's member, and has left its data in place. */
@@ -363,6 +391,16 @@ public final class Recovery implements AutoCloseable {
   public void cancelRejoin() throws IOException, InterruptedException {
     Preconditions.checkState(hasInterruptedRejoin(), "no rejoin can be cancelled");
     context.hosts().local().orElseThrow().cancelRejoin();
+  }
+
+  /** Returns {@link #cancelRejoin} as an operation. */
+  public Operation<Plan, Boolean> cancellingRejoin() {
+    return Operation.atomic(
+        RecoveryOverview.Host.machine(options.machine.hostName()),
+        () -> {
+          cancelRejoin();
+          return true;
+        });
   }
 
   /** Does the steps that another machine's recovery asks for, until the input ends. */

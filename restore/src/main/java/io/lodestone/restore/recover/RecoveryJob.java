@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.api.Harm;
+import com.google.common.base.Preconditions;
+import io.lodestone.api.Consent;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.IOException;
@@ -39,10 +40,6 @@ final class RecoveryJob {
     }
     context.planner().outageJournals().store();
     planned = Optional.empty();
-  }
-
-  List<Harm> harms() throws IOException, InterruptedException {
-    return planned().lostWrites().harms();
   }
 
   private boolean isDecided() throws IOException, InterruptedException {
@@ -99,12 +96,20 @@ final class RecoveryJob {
         : options.source.data(plan.point()).reportingTo(options.listener).restore().holderChanges();
   }
 
-  RecoveryRun.Result run() throws IOException, InterruptedException {
-    if (planned.isPresent()) {
-      options.consent.require(harms());
+  /** A point may lie in an outage journal, so those are stored before the first plan is made. */
+  RecoveryOverview planForRun() throws IOException, InterruptedException {
+    if (planned.isEmpty()) {
+      storeOutageJournals();
     }
+    return plan();
+  }
+
+  Recovery.Result act(RecoveryOverview shown, Consent consent)
+      throws IOException, InterruptedException {
+    Preconditions.checkArgument(shown.equals(plan()), "this is not the recovery's current plan");
+    options.consent = consent;
     storeOutageJournals();
-    options.consent.require(harms());
-    return new RecoveryRun(context.hosts(), options).recover(planned());
+    consent.require(plan().harms());
+    return new RecoveryRun(context.hosts(), options, List.of()).recover(planned());
   }
 }

@@ -1,5 +1,8 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.Harm;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Target;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.MachinePreparation;
@@ -19,10 +22,32 @@ public record RecoveryOverview(
     Origin origin,
     List<Host> hosts,
     List<String> elsewhere,
-    Optional<String> fileForOthers) {
+    Optional<String> fileForOthers,
+    List<Harm> harms)
+    implements Plan {
   public RecoveryOverview {
+    harms = List.copyOf(harms);
     hosts = List.copyOf(hosts);
     elsewhere = List.copyOf(elsewhere);
+  }
+
+  /** A plan without harms. */
+  public RecoveryOverview(
+      RecoveryPlan plan,
+      Origin origin,
+      List<Host> hosts,
+      List<String> elsewhere,
+      Optional<String> fileForOthers) {
+    this(plan, origin, hosts, elsewhere, fileForOthers, List.of());
+  }
+
+  RecoveryOverview withHarms(List<Harm> found) {
+    return new RecoveryOverview(plan, origin, hosts, elsewhere, fileForOthers, found);
+  }
+
+  @Override
+  public List<Target> targets() {
+    return origin == Origin.FINISHED ? List.of() : hosts.stream().map(Host::target).toList();
   }
 
   boolean recoversStores() {
@@ -82,6 +107,14 @@ public record RecoveryOverview(
 
     public Host(String name, String member, Installation installation, List<String> missingFiles) {
       this(name, member, installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
+    }
+
+    Target target() {
+      return machine(name);
+    }
+
+    static Target machine(String name) {
+      return new Target.Named("machine", name);
     }
 
     /** Returns whether the backup agent is installed again. */

@@ -1,7 +1,9 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.V2Note;
@@ -13,6 +15,7 @@ import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -58,6 +61,7 @@ public final class RecoveryPlanner {
    * A plan with all that its run needs.
    *
    * @param replacesRunning whether a person has agreed, now or in the run that is resumed
+   * @param foreseen what the run will leave undone
    */
   record Planned(
       RecoveryOverview overview,
@@ -65,7 +69,8 @@ public final class RecoveryPlanner {
       EarlierPlans plans,
       boolean replacesRunning,
       Guard guard,
-      LostWrites.Found lostWrites) {
+      LostWrites.Found lostWrites,
+      List<Shortfall> foreseen) {
     RecoveryPlan plan() {
       return overview.plan();
     }
@@ -174,23 +179,34 @@ public final class RecoveryPlanner {
                     it -> it.hasReached(plan, Journal.Stage.STOPPING) && it.replacesRunning());
     if (agreed
         || hosts.all().stream().allMatch(host -> host.reached(plan, Journal.Stage.STARTING))) {
-      return new Planned(overview, source, earlier, agreed, Guard.NONE, LostWrites.Found.NONE);
+      return new Planned(
+          overview, source, earlier, agreed, Guard.NONE, LostWrites.Found.NONE, foreseen(surveys));
     }
     OldClusterCheck check = check(surveys, plan.point(), plan.members());
     OldCluster old = probe(check);
     try {
+      Guard guard = guard(check, old, overview);
+      LostWrites.Found lostWrites = lostWrites(request, old, overview);
       return new Planned(
-          overview,
+          overview.withHarms(lostWrites.harms()),
           source,
           earlier,
           false,
-          guard(check, old, overview),
-          lostWrites(request, old, overview));
+          guard,
+          lostWrites,
+          foreseen(surveys));
     } catch (OldCluster.AliveException e) {
       throw hosts.all().stream().anyMatch(host -> host.reached(plan, Journal.Stage.STOPPING))
           ? OldCluster.cameBack(e)
           : e;
     }
+  }
+
+  private static List<Shortfall> foreseen(Map<Host, Survey> surveys) {
+    return surveys.entrySet().stream()
+        .flatMap(
+            one -> RecoveryShortfalls.notBroughtBack(one.getKey().name(), one.getValue()).stream())
+        .toList();
   }
 
   private static void requirePartOf(RecoveryPlan plan, Host host, Survey survey) {
@@ -219,7 +235,8 @@ public final class RecoveryPlanner {
    */
   Planned propose(Request request, RecoverySource.Offer offer, Optional<RecoveryPlan> unstarted)
       throws IOException, InterruptedException {
-    RecoveryPlan.Point point = source.planUsers(offer.point());
+    List<Harm> ofUsers = new ArrayList<>();
+    RecoveryPlan.Point point = source.planUsers(offer.point(), ofUsers::add);
     Map<Host, Survey> surveys = surveyor.plan(point, Optional.empty());
     Optional<List<MemberSpec>> named = request.members();
     OldClusterCheck check = check(surveys, point, named.orElse(List.of()));
@@ -252,16 +269,69 @@ public final class RecoveryPlanner {
     }
     Guard guard = request.replacesRunning() ? Guard.NONE : guard(check, old, overview);
     LostWrites.Found lostWrites = lostWrites(request, old, overview);
-    if (surveyor.undoes().isEmpty()) {
-      source.laterLineages(point).ifPresent(listener::lineageReplaced);
-    }
+    List<Harm> harms = new ArrayList<>(lostWrites.harms());
     source
         .rollbackSeenBy(hosts.coordinator())
-        .ifPresent(rollback -> listener.warning(rollback.text() + "; " + rollback.hintForPlan()));
+        .ifPresent(
+            rollback -> {
+              if (surveyor.undoes().isEmpty() && overview.plan().askedAs().isEmpty()) {
+                harms.add(new Harm(Harm.Kind.LOST_WRITES, rollback.text(), rollback.hintForPlan()));
+              } else {
+                listener.warning(rollback.text() + "; " + rollback.hintForPlan());
+              }
+            });
     if (source.omitsV2Keys(point)) {
-      listener.warning(V2Note.NOT_RESTORED);
+      harms.add(
+          new Harm(
+              Harm.Kind.V2_KEYS_LEFT_BEHIND,
+              V2Note.NOT_RESTORED,
+              "if the v2 keys are needed, bring a quorum back, or export them from a member first"));
     }
-    return new Planned(overview, source, earlier, request.replacesRunning(), guard, lostWrites);
+    // Whoever undoes a recovery asks for the users of the old data.
+    if (surveyor.undoes().isEmpty()) {
+      source.laterLineages(point).ifPresent(listener::lineageReplaced);
+      harms.addAll(
+          ofUsers.isEmpty()
+              ? authenticationOfMembers(point, List.copyOf(ofMembers.keySet())).stream().toList()
+              : ofUsers);
+    }
+    return new Planned(
+        overview.withHarms(harms),
+        source,
+        earlier,
+        request.replacesRunning(),
+        guard,
+        lostWrites,
+        foreseen(surveys));
+  }
+
+  /**
+   * Finds a member that demands a login although the point does not. A backup may know better than
+   * a member that is behind, but a snapshot may be of any cluster, or a salvage without users.
+   */
+  private Optional<Harm> authenticationOfMembers(RecoveryPlan.Point point, List<Host> members)
+      throws IOException, InterruptedException {
+    for (Host host : source instanceof SurvivorRecoverySource ? List.<Host>of() : members) {
+      Optional<AuthState> stored =
+          host.steps().storedAuth(Optional.empty()).filter(AuthState::enabled);
+      if (stored.isEmpty()) {
+        continue;
+      }
+      if (source.requiresLogin(point, hosts.environment())) {
+        break;
+      }
+      if (source instanceof SnapshotRecoverySource
+          || source.lacksUsersOf(stored, point, hosts.environment())) {
+        return Optional.of(
+            new Harm(
+                Harm.Kind.LOST_AUTHENTICATION,
+                "the member on "
+                    + host.name()
+                    + " has authentication on, but this point has not, so the recovered cluster would admit anybody",
+                "choose a point or a source that has the users"));
+      }
+    }
+    return Optional.empty();
   }
 
   /**

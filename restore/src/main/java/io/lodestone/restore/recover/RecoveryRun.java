@@ -14,6 +14,7 @@ import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.recover.RecoveryOverview.Remaining;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,23 +38,23 @@ final class RecoveryRun {
   private final RecoveryOptions options;
   private final Scheduler time;
   private final RecoveryListener listener;
-  private final List<Shortfall> shortfalls = new ArrayList<>();
+  private final List<Shortfall> shortfalls;
 
   private interface Action {
     void on(RecoveryHost host) throws IOException, InterruptedException;
   }
 
-  RecoveryRun(RecoveryHosts hosts, RecoveryOptions options) {
+  /** Takes over what the steps before this run have left undone. */
+  RecoveryRun(RecoveryHosts hosts, RecoveryOptions options, List<Shortfall> earlier) {
+    this.shortfalls = new ArrayList<>(earlier);
     this.hosts = hosts;
     this.options = options;
     this.time = hosts.time();
     this.listener = options.listener;
   }
 
-  /** The members of a run that has ended, and how it turned out. */
-  record Result(List<RecoveredMember> members, RecoveryOutcome outcome) {}
-
-  Result recover(RecoveryPlanner.Planned planned) throws IOException, InterruptedException {
+  Recovery.Result recover(RecoveryPlanner.Planned planned)
+      throws IOException, InterruptedException {
     CopyCheck copy = new CopyCheck(hosts, options, planned);
     Duration quorumTimeout = options.quorumTimeout;
     RecoveryOverview overview = planned.overview();
@@ -92,12 +93,22 @@ final class RecoveryRun {
       addMember(members, host, host.steps().finish());
     }
     checkMembers(overview, members);
+    shortfalls.addAll(planned.foreseen());
     if (options.restoresAgent && copy.original() != CopyCheck.Original.LIVES) {
-      shortfalls.addAll(ControlPlaneAdvice.find(overview, options).shortfalls(overview));
+      checkControlPlanes(overview);
     }
     RecoveryOutcome protection = new BackupResumption(hosts, options, planned, copy).run();
     shortfalls.addAll(protection.shortfalls());
-    return new Result(members, new RecoveryOutcome(protection.backup(), shortfalls));
+    return new Recovery.Result(members, new RecoveryOutcome(protection.backup(), shortfalls));
+  }
+
+  private void checkControlPlanes(RecoveryOverview overview) {
+    try {
+      shortfalls.addAll(
+          ControlPlaneAdvice.of(overview, options.source, options.map).shortfalls(overview));
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      shortfalls.add(RecoveryShortfalls.controlPlanesUnknown(e));
+    }
   }
 
   private boolean replacesOriginal(CopyCheck copy) {

@@ -4,6 +4,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.Internal;
 import io.lodestone.api.Shortfall;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,6 +28,13 @@ public final class RecoveryShortfalls {
         RecoveryRemedy.INSTALL_REPAIR);
   }
 
+  /** Returns what a machine's survey has found that the backup cannot bring back. */
+  public static List<Shortfall> notBroughtBack(String host, RecoveryHost.Survey survey) {
+    return survey.warnings().stream()
+        .map(text -> new Shortfall(text, "correct that on " + host + " before you rely on it"))
+        .toList();
+  }
+
   /** Empty if the member is proved. */
   static Optional<Shortfall> unproved(RecoveredMember member) {
     return member
@@ -44,5 +52,23 @@ public final class RecoveryShortfalls {
     return new Shortfall(
         "the database on " + host + " exceeds its quota, so the cluster refuses writes",
         "raise etcd's quota-backend-bytes, restart the member, and disarm the NOSPACE alarm");
+  }
+
+  static Shortfall revisionFell() {
+    return new Shortfall(
+        "the old data are back at their old revision, so clients that have used the recovered cluster get no events",
+        "once all members run again, restart those clients: with Kubernetes, every kubelet and controller");
+  }
+
+  static Shortfall planNotWithdrawn(String reason) {
+    return new Shortfall(
+        "other machines can still join the plan that was undone: " + reason,
+        "to withdraw it, undo again with permission to write to the repository");
+  }
+
+  static Shortfall controlPlanesUnknown(Exception failure) {
+    return new Shortfall(
+        "cannot look for control planes in the backup: " + FailureText.reason(failure),
+        "if Kubernetes uses this etcd from other machines, restart the control planes there");
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.ConfiguredCluster;
@@ -25,6 +26,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -153,7 +155,8 @@ public abstract class RecoverySource implements AutoCloseable {
   /**
    * Reports what a new plan does to the users, and returns its point with the passwords that stay.
    */
-  RecoveryPlan.Point planUsers(RecoveryPlan.Point point) throws IOException, InterruptedException {
+  RecoveryPlan.Point planUsers(RecoveryPlan.Point point, Consumer<Harm> harms)
+      throws IOException, InterruptedException {
     return point;
   }
 

@@ -1,7 +1,11 @@
 package io.lodestone.restore.recover;
 
+import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Operation;
 import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.restore.rejoin.RejoinJob;
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +25,7 @@ import java.util.Optional;
  *
  * <p>After a failure or a kill, the same calls continue. Confined to one thread.
  */
-public final class Rejoin implements AutoCloseable {
+public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, AutoCloseable {
   private final RejoinJob job;
 
   /** The steps of a rejoin. */
@@ -47,7 +51,15 @@ public final class Rejoin implements AutoCloseable {
       RecoveryOverview.Host host,
       String clusterId,
       List<String> voters,
-      Optional<String> oldId) {}
+      Optional<String> oldId)
+      implements io.lodestone.api.Plan {
+    @Override
+    public List<Target> targets() {
+      return origin == RecoveryOverview.Origin.FINISHED
+          ? List.of()
+          : List.of(new Target.Cluster(Long.parseUnsignedLong(clusterId, 16)), host.target());
+    }
+  }
 
   /**
    * The new voter.
@@ -64,6 +76,7 @@ public final class Rejoin implements AutoCloseable {
   /**
    * Returns what {@link #run} will do. Fails unless all other voters run and have the same data.
    */
+  @Override
   public Plan plan() throws IOException, InterruptedException {
     return job.plan();
   }
@@ -73,7 +86,18 @@ public final class Rejoin implements AutoCloseable {
    */
   @CanIgnoreReturnValue
   public Result run() throws IOException, InterruptedException {
+    return run(Consent.NONE).result();
+  }
+
+  @Override
+  public Result act(Plan plan, Consent consent) throws IOException, InterruptedException {
+    Preconditions.checkArgument(plan.equals(plan()), "this is not the rejoin's current plan");
     return job.run();
+  }
+
+  @Override
+  public List<Shortfall> prove(Plan plan, Result result) {
+    return shortfalls();
   }
 
   /** Returns what {@link #run} has left undone, such as an agent that does not start. */

@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
@@ -48,6 +49,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.users.UserChanges;
 import io.lodestone.restore.users.UserHistory;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -63,6 +65,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -200,11 +203,17 @@ public final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
-  RecoveryPlan.Point planUsers(RecoveryPlan.Point point) throws IOException, InterruptedException {
+  RecoveryPlan.Point planUsers(RecoveryPlan.Point point, Consumer<Harm> harms)
+      throws IOException, InterruptedException {
     UserHistory users =
         new UserHistory(repository(), lineageOf(point), point.revision(), point.lostRevisions());
+    Consumer<UserChanges> report =
+        changes -> {
+          listener.usersCompared(changes);
+          changes.lostAuthentication().ifPresent(harms);
+        };
     return point.withKeptPasswords(
-        users.compare(listener.wantsUsers(), listener::usersCompared, listener::warning).digest());
+        users.compare(listener.wantsUsers(), report, listener::warning).digest());
   }
 
   @Override

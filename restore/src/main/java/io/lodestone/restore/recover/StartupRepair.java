@@ -1,12 +1,17 @@
 package io.lodestone.restore.recover;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.restore.repair.RepairJob;
 import io.lodestone.restore.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -85,6 +90,30 @@ public final class StartupRepair {
   @CanIgnoreReturnValue
   public Result run(Access access, RecoveryListener listener)
       throws IOException, InterruptedException {
-    return job.run(access, listener);
+    return using(access, listener).run(Consent.NONE).result();
+  }
+
+  /**
+   * Returns {@link #run} as an operation. Its plan names only the data directory, since the repair
+   * decides under the machine's lock, and refuses whatever would need a person's consent.
+   */
+  public Operation<Plan, Result> using(Access access, RecoveryListener listener) {
+    return new Operation<>() {
+      @Override
+      public Plan plan() {
+        return new Plan.Simple(job.target());
+      }
+
+      @Override
+      public Result act(Plan plan, Consent consent) throws IOException, InterruptedException {
+        return job.run(access, listener);
+      }
+
+      /** Returns none: the data are checked again before the repair ends, and etcd may start. */
+      @Override
+      public List<Shortfall> prove(Plan plan, Result result) {
+        return List.of();
+      }
+    };
   }
 }

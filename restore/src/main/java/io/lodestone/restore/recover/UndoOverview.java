@@ -1,5 +1,9 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.Harm;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Target;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,8 +14,20 @@ import java.util.Optional;
  *     moved back as they are
  * @param whyRevisionFalls present if they are moved back although clients may have seen the higher
  *     revisions of the recovered cluster. Such clients get no events until they are restarted
+ * @param targets the machines; none if the undo has just finished
  */
 public record UndoOverview(
     RecoveryPlan undone,
     Optional<RecoveryOverview> replacement,
-    Optional<String> whyRevisionFalls) {}
+    Optional<String> whyRevisionFalls,
+    List<Target> targets)
+    implements Plan {
+  public UndoOverview {
+    targets = List.copyOf(targets);
+  }
+
+  @Override
+  public List<Harm> harms() {
+    return replacement.map(RecoveryOverview::harms).orElse(List.of());
+  }
+}

@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Target;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
@@ -43,8 +44,12 @@ final class UndoPlanner {
    */
   record Undo(
       RecoveryPlan undone, Optional<Planned> replacement, Optional<String> whyRevisionFalls) {
-    UndoOverview overview() {
-      return new UndoOverview(undone, replacement.map(Planned::overview), whyRevisionFalls);
+    UndoOverview overview(List<Target> machines) {
+      return new UndoOverview(
+          undone,
+          replacement.map(Planned::overview),
+          whyRevisionFalls,
+          replacement.map(raised -> raised.overview().targets()).orElse(machines));
     }
   }
 
@@ -117,6 +122,15 @@ final class UndoPlanner {
       return new Undo(undone, Optional.of(raise(undone)), Optional.empty());
     } catch (Obstacle e) {
       return new Undo(undone, Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** Returns whether a member can start on the old data. */
+  boolean hasOldData(RecoveryPlan undone) throws IOException, InterruptedException {
+    try {
+      return oldData(undone).clusterId() != 0;
+    } catch (LodestoneException e) {
+      return false; // They are missing or damaged, as the plan has said.
     }
   }
 

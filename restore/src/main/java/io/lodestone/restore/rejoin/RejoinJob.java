@@ -57,7 +57,7 @@ public final class RejoinJob implements AutoCloseable {
       DeletedNodes deletedNodes,
       Duration timeout) {}
 
-  private record Prepared(Plan plan, RejoinJournal journal) {}
+  private record Prepared(Plan plan, RejoinJournal journal, List<Shortfall> foreseen) {}
 
   private RejoinJob(
       Machine machine,
@@ -156,7 +156,9 @@ public final class RejoinJob implements AutoCloseable {
             remaining,
             preparation);
     return new Prepared(
-        new Plan(origin, host, cluster.id(), cluster.voters(), journal.oldId()), journal);
+        new Plan(origin, host, cluster.id(), cluster.voters(), journal.oldId()),
+        journal,
+        RecoveryShortfalls.notBroughtBack(machine.hostName(), survey));
   }
 
   /**
@@ -307,6 +309,7 @@ public final class RejoinJob implements AutoCloseable {
     RejoinJournal planned = prepared.orElseThrow().journal();
     RejoinJournal journal = planned;
     shortfalls.clear();
+    shortfalls.addAll(prepared.orElseThrow().foreseen());
     prepared = Optional.empty();
     if (planned.underWay()) {
       try (Membership cluster = member.membership(planned.clusterId(), others, request.timeout())) {

@@ -76,7 +76,9 @@ public final class RejoinRun {
     }
     journal = journal.withHashKv(cluster.admit(id, listener));
     listener.rejoinStep(Step.FINISH);
-    member.enableUnits(state.enabledUnits(journal.aside())).forEach(listener::warning);
+    member
+        .enableUnits(state.enabledUnits(journal.aside()))
+        .forEach(remark -> remark.reportTo(listener::warning, shortfalls));
     member
         .startDependents(
             List.of(state.replacedFiles(journal.aside())),

@@ -3,6 +3,7 @@ package io.lodestone.restore.repair;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Target;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.restore.machine.Installation;
@@ -69,6 +70,10 @@ public final class RepairJob {
 
   private static RepairJob of(StartingEtcd etcd) {
     return new RepairJob(etcd.machine(), etcd, new SystemEnvironment(Optional.empty()));
+  }
+
+  public Target target() {
+    return new Target.LocalPath(Path.of(starting.installation().dataDirectory()));
   }
 
   public void requireUsable() throws IOException, InterruptedException {

@@ -2,9 +2,17 @@ package io.lodestone.restore.salvage;
 
 import com.google.common.collect.Comparators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Quantities;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.salvage.KeyDoubt;
+import io.lodestone.etcdfile.salvage.NonKeyState;
 import io.lodestone.etcdfile.salvage.Salvage;
 import io.lodestone.etcdfile.salvage.SalvageReport;
 import io.lodestone.restore.Restore;
@@ -39,6 +47,12 @@ import java.util.Locale;
  * }</pre>
  */
 public final class SnapshotSalvage {
+  private static final Harm USERS_LOST =
+      new Harm(
+          Harm.Kind.LOST_AUTHENTICATION,
+          "no input has the users and roles, so the snapshot would have authentication off, even if the cluster had it on",
+          "add another member's files, a snapshot or a backup");
+
   private final Path temporary;
   private final List<Input> inputs = new ArrayList<>();
   private final List<Path> directories = new ArrayList<>();
@@ -95,14 +109,76 @@ public final class SnapshotSalvage {
   /**
    * Writes the snapshot. If there are doubts about keys, writes them to {@code doubtsFile} first, a
    * line each: the kind of doubt, the revision and the key, separated by tabs. Neither file may
-   * exist.
+   * exist. Refuses to write a snapshot whose users are lost.
    */
   public SalvageReport writeTo(Path file, Path doubtsFile)
       throws IOException, InterruptedException {
-    for (Path output : List.of(file, doubtsFile)) {
-      DurableFiles.requireAbsent(output);
-      requireOutsideInputs(output);
+    return into(file, doubtsFile).run(Consent.NONE).result();
+  }
+
+  /**
+   * Returns {@link #writeTo} as an operation. Only the salvage itself shows that the users are
+   * lost, so that harm is not in the plan; it is refused before either file appears.
+   */
+  public Operation<Plan, SalvageReport> into(Path file, Path doubtsFile) {
+    return new Operation<>() {
+      @Override
+      public Plan plan() throws IOException {
+        for (Path output : List.of(file, doubtsFile)) {
+          DurableFiles.requireAbsent(output);
+          requireOutsideInputs(output);
+        }
+        return new Plan.Simple(
+            List.of(new Target.LocalPath(file), new Target.LocalPath(doubtsFile)), List.of());
+      }
+
+      @Override
+      public SalvageReport act(Plan plan, Consent consent)
+          throws IOException, InterruptedException {
+        return write(file, doubtsFile, consent);
+      }
+
+      @Override
+      public List<Shortfall> prove(Plan plan, SalvageReport report) {
+        return shortfalls(report, doubtsFile);
+      }
+    };
+  }
+
+  private static List<Shortfall> shortfalls(SalvageReport report, Path doubtsFile) {
+    if (report.isLossless()) {
+      return List.of();
     }
+    List<String> losses = new ArrayList<>();
+    if (!report.missing().isEmpty()) {
+      losses.add("keys that were last written in the missing revisions are lost");
+    }
+    if (report.doubts() > 0) {
+      losses.add(
+          Quantities.count(report.doubts(), "key")
+              + " may be stale, altered or missing: see "
+              + doubtsFile);
+    }
+    if (!report.endKnown()) {
+      losses.add(
+          "writes after revision "
+              + report.revision()
+              + " may be missing, so any key may be stale");
+    }
+    if (losses.isEmpty()) {
+      losses.add(
+          report.hasEveryV3Write()
+              ? "the v2 keys are not salvaged"
+              : "the last changes of leases, users and roles may be missing");
+    }
+    return List.of(
+        new Shortfall(
+            String.join("; ", losses),
+            "if you have other members' files, a snapshot or a backup, salvage again with those too"));
+  }
+
+  private SalvageReport write(Path file, Path doubtsFile, Consent consent)
+      throws IOException, InterruptedException {
     PrivateFiles.createDirectories(DurableFiles.parent(file));
     try (Salvage salvage = Salvage.in(temporary);
         ScratchDirectory beside =
@@ -119,6 +195,9 @@ public final class SnapshotSalvage {
       SalvageReport report;
       try (BufferedWriter out = Files.newBufferedWriter(lines)) {
         report = salvage.writeTo(sink, doubt -> out.write(line(doubt)));
+      }
+      if (report.nonKeyState().origin() == NonKeyState.Origin.LOST) {
+        consent.require(List.of(USERS_LOST));
       }
       if (report.doubts() > 0) {
         DurableFiles.publish(lines, doubtsFile);

@@ -2,6 +2,7 @@ package io.lodestone.restore.users;
 
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -58,6 +60,17 @@ public final class UserChanges {
 
   private static boolean hasOtherPassword(User then, User now) {
     return !then.getPassword().equals(now.getPassword());
+  }
+
+  /** Returns the harm of going back to a point at which authentication was still off. */
+  public Optional<Harm> lostAuthentication() {
+    return present.requiresLogin() && !point.requiresLogin()
+        ? Optional.of(
+            new Harm(
+                Harm.Kind.LOST_AUTHENTICATION,
+                "authentication is on in the newest backup, but was off at this point, so the restored cluster would admit anybody",
+                "choose a point after it was turned on"))
+        : Optional.empty();
   }
 
   /** Returns a sentence for each kind of difference; none if the point has the present users. */

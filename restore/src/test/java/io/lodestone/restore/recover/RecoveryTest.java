@@ -153,7 +153,7 @@ final class RecoveryTest {
   }
 
   @Test
-  void warnsOfRollbackAndRecoversWhatIsLeft() throws Exception {
+  void recoversWhatIsLeftOfRolledBackBackupOnlyIfAccepted() throws Exception {
     try (Repository backup = openBackup()) {
       SeenEntries.in(machine.resolve("/var/lib/lodestone"))
           .save(
@@ -161,23 +161,18 @@ final class RecoveryTest {
                   backup.location(), "default", backup.lineages().get(0), 3, Instant.now(), true));
     }
     systemctl("stop");
-    List<String> warnings = new ArrayList<>();
 
-    run(
-        fromBackup()
-            .reportingTo(
-                new RecoveryListener() {
-                  @Override
-                  public void warning(String text) {
-                    warnings.add(text);
-                  }
-                }));
+    assertThatThrownBy(() -> run(withDefaults()))
+        .isInstanceOfSatisfying(
+            HarmNotAcceptedException.class,
+            refused ->
+                assertThat(refused.harms())
+                    .filteredOn(harm -> harm.description().contains("rolled back"))
+                    .singleElement()
+                    .asString()
+                    .contains("revision 3", "recover from a copy"));
+    run(fromBackup());
 
-    assertThat(warnings)
-        .filteredOn(text -> text.contains("rolled back"))
-        .singleElement()
-        .asString()
-        .contains("revision 3", "recover from a copy");
     awaitKeys("early");
   }
 

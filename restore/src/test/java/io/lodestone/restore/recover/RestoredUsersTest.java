@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.lodestone.client.ClientOptions;
@@ -18,10 +21,12 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.FullRestore;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.users.RecordedUsers;
 import io.lodestone.restore.users.UserChanges;
 import io.lodestone.revisions.RevisionStream;
@@ -185,6 +190,58 @@ final class RestoredUsersTest {
         .asString()
         .startsWith("the backup last recorded app, late, root at ")
         .endsWith("is missing");
+  }
+
+  @Test
+  void restoresPointWithoutAuthenticationOnlyIfAccepted() throws Exception {
+    long open = backUpWhileAuthenticationIsOff();
+    Path file = folder.resolve("open.db");
+    FullRestore restore = restore().at(open).into(RestoreTarget.snapshotFile(file));
+
+    assertThat(restore.operation().plan().harms())
+        .extracting(Harm::kind)
+        .containsExactly(Harm.Kind.LOST_AUTHENTICATION);
+    assertThatThrownBy(restore::run).isInstanceOf(HarmNotAcceptedException.class);
+    assertThat(file).doesNotExist();
+
+    restore.accepting(Consent.to(Harm.Kind.LOST_AUTHENTICATION)).run();
+    assertThat(file).exists();
+  }
+
+  @Test
+  void recoversPointWithoutAuthenticationOnlyIfAccepted() throws Exception {
+    long open = backUpWhileAuthenticationIsOff();
+
+    try (Recovery ofSnapshot =
+        Recovery.from(RecoverySource.snapshot(SnapshotArchive.at(folder.resolve("off.db"))))
+            .on(host.machine)
+            .replacingRunningCluster()) {
+      assertThatThrownBy(ofSnapshot::run)
+          .isInstanceOf(HarmNotAcceptedException.class)
+          .hasMessageContaining("the member on host has authentication on");
+    }
+    try (Recovery recovery = recovery(Optional.empty()).at(RecoveryTarget.of(open), "open")) {
+      assertThatThrownBy(recovery::run)
+          .isInstanceOf(HarmNotAcceptedException.class)
+          .hasMessageContaining("authentication is on in the newest backup");
+      assertThatThrownBy(() -> host.etcdctl("get", "key"))
+          .hasMessageContaining("user name is empty");
+
+      recovery.accepting(Consent.to(Harm.Kind.LOST_AUTHENTICATION)).run();
+    }
+    assertThat(host.etcdctl("get", "key")).contains("open");
+  }
+
+  /** Returns the revision of that backup, and leaves a later one with authentication on. */
+  private long backUpWhileAuthenticationIsOff() throws Exception {
+    asRoot("put", "key", "open");
+    asRoot("auth", "disable");
+    appendBase();
+    host.etcdctl("snapshot", "save", folder.resolve("off.db").toString());
+    host.etcdctl("auth", "enable");
+    asRoot("put", "key", "guarded");
+    appendBase();
+    return EARLY + 2;
   }
 
   private Restore restore() {

@@ -9,8 +9,8 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.MachinePreparation;
+import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
-import io.lodestone.restore.machine.kubeadm.Remark;
 import io.lodestone.restore.member.DataPlace;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.Membership;
@@ -252,7 +252,7 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   }
 
   @Override
-  public List<String> enableUnits(Path folder) {
+  public List<Remark> enableUnits(Path folder) {
     return List.of();
   }
 

@@ -8,6 +8,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.RepositoryRequest;
@@ -198,8 +199,7 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
       case REHEARSE -> rehearsal.run(source, command, output);
       case REJOIN -> onMachines(new MemberRejoin(via));
       case UNDO -> onMachines(new RecoveryUndo());
-      case RECOVER ->
-          onMachines(new ClusterRecovery(point, accept, command.commandLine().getErr()));
+      case RECOVER -> onMachines(new ClusterRecovery(point, command.commandLine().getErr()));
     };
   }
 
@@ -210,8 +210,7 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
   }
 
   private Ending repair() throws IOException, InterruptedException {
-    output.print(new RepairBeforeStart(command, machines, source::open).run());
-    return Ending.COMPLETE;
+    return new RepairBeforeStart(command, machines, source::open).run(output);
   }
 
   private Ending recoverStatefulSet() throws IOException, InterruptedException {
@@ -225,10 +224,10 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
                 point.target()),
             point.volumes(resetRootPassword, accept.consent()),
             machines,
-            output,
-            command.commandLine().getErr());
+            output);
+    Runner runner = Runner.of(command).accepting(accept.consent()).confirmed(yes);
     return statefulSet.run(
-        client -> dryRun ? recovery.printManifests(client) : recovery.run(client, yes));
+        client -> dryRun ? recovery.printManifests(client) : recovery.run(client, runner));
   }
 
   private Ending onMachines(RecoverySession.Work work) throws IOException, InterruptedException {
@@ -237,7 +236,7 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
             standardInput(),
             command.commandLine().getErr(),
             !yes && ProgressDisplay.isShown() && !source.readsStandardInput());
-    Ending outcome;
+    Runner runner = new Runner(questions).accepting(accept.consent()).dryRun(dryRun).confirmed(yes);
     try (RecoveryDisplay display = new RecoveryDisplay(command);
         Recovery recovery =
             Recovery.from(
@@ -247,11 +246,11 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
           .applyTo(recovery, command, display::warning)
           .withStoreFormat(DataDirectorySink::new)
           .spoolingIn(source.scratch())
-          .accepting(accept.consent())
           .reportingTo(display);
-      outcome = work.run(new RecoverySession(recovery, display, questions, output, yes, dryRun));
+      return work.run(
+          new RecoverySession(
+              recovery, display, questions, output, runner, yes || questions.canAsk()));
     }
-    return outcome;
   }
 
   private static BufferedReader standardInput() {

@@ -1,65 +1,74 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.api.Outcome;
+import io.lodestone.api.Plan;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
-import io.lodestone.restore.recover.RecoveredMember;
+import io.lodestone.cli.run.Presenter;
 import io.lodestone.restore.recover.Recovery;
-import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.UndoOverview;
 import java.io.IOException;
-import java.util.List;
 
 /** Implements {@code recover --undo}, which also cancels a rejoin that was interrupted. */
 final class RecoveryUndo implements RecoverySession.Work {
   @Override
   public Ending run(RecoverySession session) throws IOException, InterruptedException {
     Recovery recovery = session.recovery();
-    RecoveryDisplay display = session.display();
+    return recovery.hasInterruptedRejoin()
+        ? session.runner().run(recovery.cancellingRejoin(), new Cancellation(session))
+        : session.runner().run(recovery.undoing(), new Undo(session));
+  }
 
-    if (recovery.hasInterruptedRejoin()) {
-      cancelRejoin(session);
-      return Ending.COMPLETE;
+  private record Undo(RecoverySession session) implements Presenter<UndoOverview, Recovery.Result> {
+    @Override
+    public void showPlan(UndoOverview undo) {
+      session.display().undoPlan(undo);
+      undo.replacement()
+          .map(session.recovery()::controlPlaneAdvice)
+          .ifPresent(session.display()::advise);
     }
-    UndoOverview undo = recovery.planUndo();
-    RecoveryPlan plan = undo.undone();
-    display.undoPlan(undo);
-    undo.replacement().map(recovery::controlPlaneAdvice).ifPresent(display::advise);
-    if (session.dryRun()) {
+
+    @Override
+    public void printDryRun(UndoOverview undo) throws IOException {
+      session.output().print(describe(undo).omitFromText("restoredRevision").harms(undo.harms()));
+    }
+
+    @Override
+    public void printOutcome(UndoOverview undo, Outcome<Recovery.Result> outcome)
+        throws IOException {
+      Report report = session.output().isTable() ? new Report() : describe(undo);
       session
           .output()
           .print(
-              withRevision(RecoveryReports.of(plan, plan.point()), undo)
-                  .omitFromText("restoredRevision"));
-      return Ending.COMPLETE;
+              RecoveryReports.withMembers(report.fact("undone", true), outcome.result().members())
+                  .shortfalls(outcome.shortfalls()));
+      if (outcome.isComplete()) {
+        session.display().afterUndo(undo);
+      }
     }
-    session.confirm();
-    List<RecoveredMember> members = recovery.undo();
-    Report report =
-        session.output().isTable()
-            ? new Report()
-            : withRevision(RecoveryReports.of(plan, plan.point()), undo);
-    Ending outcome = Ending.with(recovery.outcome().shortfalls());
-    session
-        .output()
-        .print(
-            RecoveryReports.withMembers(report.fact("undone", true), members)
-                .shortfalls(outcome.shortfalls()));
-    display.afterUndo(undo);
-    return outcome;
+
+    private static Report describe(UndoOverview undo) {
+      Report report = RecoveryReports.of(undo.undone(), undo.undone().point());
+      undo.replacement()
+          .ifPresent(raised -> report.fact("continuesAt", raised.plan().newRevision()));
+      return report.fact("revisionFalls", undo.whyRevisionFalls().isPresent());
+    }
   }
 
-  private static Report withRevision(Report report, UndoOverview undo) {
-    undo.replacement().ifPresent(raised -> report.fact("continuesAt", raised.plan().newRevision()));
-    return report.fact("revisionFalls", undo.whyRevisionFalls().isPresent());
-  }
-
-  private static void cancelRejoin(RecoverySession session)
-      throws IOException, InterruptedException {
-    session.display().cancelPlan();
-    if (!session.dryRun()) {
-      session.confirm();
-      session.recovery().cancelRejoin();
+  private record Cancellation(RecoverySession session) implements Presenter<Plan, Boolean> {
+    @Override
+    public void showPlan(Plan plan) {
+      session.display().cancelPlan();
     }
-    session.output().print(new Report().fact("undone", !session.dryRun()));
+
+    @Override
+    public void printDryRun(Plan plan) throws IOException {
+      session.output().print(new Report().fact("undone", false));
+    }
+
+    @Override
+    public void printOutcome(Plan plan, Outcome<Boolean> outcome) throws IOException {
+      session.output().print(new Report().fact("undone", true));
+    }
   }
 }

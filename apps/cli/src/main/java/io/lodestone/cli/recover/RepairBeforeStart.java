@@ -7,9 +7,12 @@ import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.backup.notify.RepairReports;
 import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.StartGuard;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.MemberLogin;
@@ -33,13 +36,17 @@ record RepairBeforeStart(
     CommandSpec command, MachineOptions machines, StartupRepair.Access repository)
     implements StartupRepair.Access, RecoveryListener {
 
-  Report run() throws IOException, InterruptedException {
+  Ending run(OutputOption output) throws IOException, InterruptedException {
     StartupRepair repair =
         isContainer()
             ? StartupRepair.ofContainer(
                 Machine.local(), Program.of(command).settingsLocation().environment())
             : StartupRepair.ofUnit(Machine.local(), machines.installation());
-    StartupRepair.Result result = repair.run(this, this);
+    return Runner.of(command)
+        .run(repair.using(this, this), (plan, outcome) -> output.print(describe(outcome.result())));
+  }
+
+  private static Report describe(StartupRepair.Result result) {
     return new Report()
         .fact("action", result.action().name().toLowerCase(Locale.ROOT).replace('_', '-'))
         .fact("detail", result.detail());

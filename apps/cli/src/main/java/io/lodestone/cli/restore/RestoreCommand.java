@@ -1,7 +1,6 @@
 package io.lodestone.cli.restore;
 
 import io.lodestone.api.CorruptDataException;
-import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
@@ -11,13 +10,12 @@ import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
-import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.repository.LogTail;
 import io.lodestone.restore.BackupPoint;
-import io.lodestone.restore.FullRestore;
 import io.lodestone.restore.OtherPointException;
 import io.lodestone.restore.PreparedRestore;
 import io.lodestone.restore.Restore;
@@ -100,18 +98,24 @@ public final class RestoreCommand implements Callable<Ending> {
     }
     try (BackgroundTask<List<MemberDescription>> installed =
         BackgroundTask.start("machine-scan", target::installedMembers)) {
-      RestoreResult result = restore();
-      output.print(describe(result));
-      LeaseHolderReport.warn(holderChanges, command.commandLine().getErr());
-      showNextSteps(result, installed.result());
+      return restore(installed);
     }
-    return Ending.COMPLETE;
   }
 
-  private RestoreResult restore() throws IOException, InterruptedException {
+  private Ending restore(BackgroundTask<List<MemberDescription>> installed)
+      throws IOException, InterruptedException {
     try (Display display = new Display()) {
       Restore restore = source.toRestore(lineage, keyset).reportingTo(display);
-      return target.lacksMembers() ? runForRecordedMembers(restore) : run(restore);
+      if (!target.lacksMembers() && !target.namesToken()) {
+        return run(restore, display, installed);
+      }
+      // The source is read twice, first for its members.
+      try (PreparedRestore prepared = restore.prepare()) {
+        if (target.lacksMembers()) {
+          takeMembers(prepared.restore());
+        }
+        return run(prepared.restore(), display, installed);
+      }
     } catch (OtherPointException e) {
       throw JoiningCommand.addTo(e, command.commandLine().getParseResult().originalArgs());
     } catch (CorruptDataException | TruncatedDataException e) {
@@ -123,28 +127,27 @@ public final class RestoreCommand implements Callable<Ending> {
     }
   }
 
-  private RestoreResult runForRecordedMembers(Restore restore)
-      throws IOException, InterruptedException {
-    try (PreparedRestore prepared = restore.prepare()) {
-      String members = target.takeMembers(prepared.restore().members());
-      PrintWriter err = command.commandLine().getErr();
-      err.println(
-          "using the members recorded in the source: --initial-cluster "
-              + KeyText.visible(members));
-      err.flush();
-      return run(prepared.restore());
-    }
+  private void takeMembers(Restore restore) throws IOException, InterruptedException {
+    String members = target.takeMembers(restore.members());
+    PrintWriter err = command.commandLine().getErr();
+    err.println(
+        "using the members recorded in the source: --initial-cluster " + KeyText.visible(members));
+    err.flush();
   }
 
-  /** Only the source's data show a harm, so the question follows a refused attempt. */
-  private RestoreResult run(Restore restore) throws IOException, InterruptedException {
-    FullRestore job = target.applyTo(restore);
-    try {
-      return job.accepting(accept.consent()).run();
-    } catch (HarmNotAcceptedException e) {
-      Questions questions = Questions.atTerminal(command.commandLine().getErr());
-      return job.accepting(accept.consentTo(e.harms(), questions)).run();
-    }
+  private Ending run(
+      Restore restore, Display display, BackgroundTask<List<MemberDescription>> installed)
+      throws IOException, InterruptedException {
+    return Runner.of(command)
+        .accepting(accept.consent())
+        .run(
+            target.applyTo(restore).operation(),
+            (plan, outcome) -> {
+              display.close();
+              output.print(describe(outcome.result()).shortfalls(outcome.shortfalls()));
+              LeaseHolderReport.warn(holderChanges, command.commandLine().getErr());
+              showNextSteps(outcome.result(), installed.result());
+            });
   }
 
   /** Shows the bytes read of a repository, with the remaining time, and the rows of all else. */

@@ -10,6 +10,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
@@ -95,18 +96,25 @@ public final class RestoreDrillCommand implements Callable<Ending>, AccessOption
           new RepositoryDrill(repository, parent, liveCluster, progress::at)
               .withEtcd(etcdBinary)
               .warningIfReadOnly(RepositoryOption.warningsOf(command));
-      Outcome outcome = drill.run(source);
-      if (outcome.report().proved() && !outcome.report().agreesWithSource()) {
-        RepositoryOption.warningsOf(command)
-            .accept(
-                "the restored data were not compared with the cluster's, since the backup has no HashKV of it for this point; an agent's scheduled drills compare them at any size");
-      }
-      outcome.quotaAdvice().ifPresent(RepositoryOption.warningsOf(command));
-      output.print(describe(source, outcome));
-      return Ending.ofCheck(outcome.report().proved());
+      return Runner.of(command)
+          .run(
+              drill.of(source),
+              (plan, outcome) -> {
+                warn(outcome.result());
+                output.print(describe(source, outcome.result()).shortfalls(outcome.shortfalls()));
+              });
     } finally {
       liveCluster.ifPresent(EtcdConnection::close);
     }
+  }
+
+  private void warn(Outcome outcome) {
+    if (outcome.report().proved() && !outcome.report().agreesWithSource()) {
+      RepositoryOption.warningsOf(command)
+          .accept(
+              "the restored data were not compared with the cluster's, since the backup has no HashKV of it for this point; an agent's scheduled drills compare them at any size");
+    }
+    outcome.quotaAdvice().ifPresent(RepositoryOption.warningsOf(command));
   }
 
   private static Report describe(RepositorySource source, Outcome outcome) {

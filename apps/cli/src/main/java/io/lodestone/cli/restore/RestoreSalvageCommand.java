@@ -1,8 +1,8 @@
 package io.lodestone.cli.restore;
 
 import io.lodestone.api.KeyText;
-import io.lodestone.api.Quantities;
 import io.lodestone.api.ShellWords;
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
@@ -14,6 +14,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.etcdfile.salvage.SalvageReport;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.Restore;
@@ -28,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,6 +85,7 @@ public final class RestoreSalvageCommand implements Callable<Ending>, AccessOpti
   @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
+  @Mixin private final AcceptOption accept = new AcceptOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
@@ -109,11 +110,14 @@ public final class RestoreSalvageCommand implements Callable<Ending>, AccessOpti
                   RestoreSource.repository(asOf.applyTo(backup.get()))
                       .withKeyset(keyset.cipher()))));
     }
-    Path doubts = Path.of(outputFile + ".doubts");
-    SalvageReport report = salvage.writeTo(outputFile, doubts);
-    output.print(describe(report));
-    explain(report, doubts);
-    return Ending.ofCheck(report.isLossless());
+    return Runner.of(command)
+        .accepting(accept.consent())
+        .run(
+            salvage.into(outputFile, Path.of(outputFile + ".doubts")),
+            (plan, outcome) -> {
+              output.print(describe(outcome.result()).shortfalls(outcome.shortfalls()));
+              explain(outcome.result());
+            });
   }
 
   private Report describe(SalvageReport report) {
@@ -139,24 +143,8 @@ public final class RestoreSalvageCommand implements Callable<Ending>, AccessOpti
     return shown;
   }
 
-  private void explain(SalvageReport report, Path doubts) {
-    Consumer<String> warnings = RepositoryOption.warningsOf(command);
-    report.warnings().forEach(warnings);
-    if (!report.missing().isEmpty()) {
-      warnings.accept("keys that were last written in the missing revisions are lost");
-    }
-    if (report.doubts() > 0) {
-      warnings.accept(
-          Quantities.count(report.doubts(), "key")
-              + " may be stale, altered or missing: see "
-              + doubts);
-    }
-    if (!report.endKnown()) {
-      warnings.accept(
-          "writes after revision "
-              + report.revision()
-              + " may be missing, so any key may be stale");
-    }
+  private void explain(SalvageReport report) {
+    report.warnings().forEach(RepositoryOption.warningsOf(command));
     command
         .commandLine()
         .getErr()

@@ -201,6 +201,10 @@ public final class RestoreTargetOptions {
     return walDir.map(named::withWalDirectory).orElse(named);
   }
 
+  boolean namesToken() {
+    return token.isPresent();
+  }
+
   private String token() {
     return token.orElse("etcd-cluster");
   }

@@ -151,6 +151,29 @@ final class BadDayCommandsTest {
   }
 
   @Test
+  void salvagesWithoutUsersOnlyIfAccepted(@TempDir Path own) throws IOException {
+    byte[] bytes = Files.readAllBytes(folder.resolve("snapshot.db"));
+    String text = new String(bytes, StandardCharsets.ISO_8859_1);
+    for (int at = text.indexOf("authUsers"); at >= 0; at = text.indexOf("authUsers", at + 1)) {
+      Arrays.fill(bytes, at / 4096 * 4096, at / 4096 * 4096 + 4096, (byte) 0);
+    }
+    Path saved = own.resolve("saved.db");
+    String line =
+        "restore salvage "
+            + Files.write(own.resolve("damaged.db"), bytes)
+            + " --output-file "
+            + saved;
+
+    Cli.Outcome refused = Cli.run(Cli.words(line));
+    assertThat(refused.exitCode()).isEqualTo(1);
+    assertThat(refused.err()).contains("authentication off", "--accept lost-authentication");
+    assertThat(own.toFile().list()).containsExactly("damaged.db");
+
+    assertThat(Cli.run(Cli.words(line + " --accept lost-authentication")).exitCode()).isEqualTo(3);
+    assertThat(saved).exists();
+  }
+
+  @Test
   void restoresSalvagedFileWithTimeOfNewestInput(@TempDir Path own) throws IOException {
     Instant taken = Instant.parse("2026-03-01T02:00:00Z");
     Path snapshot = Files.copy(folder.resolve("snapshot.db"), own.resolve("old.db"));

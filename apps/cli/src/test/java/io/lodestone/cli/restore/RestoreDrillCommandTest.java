@@ -160,11 +160,10 @@ final class RestoreDrillCommandTest {
           .isEqualTo("agrees");
 
       cluster.etcdctl("compact", "10");
-      assertThat(
-              Cli.report(drill("--compare-source", "--endpoints", endpoint))
-                  .path("source")
-                  .asText())
-          .contains("compacted past");
+      Cli.Outcome late = Cli.run(drill("--compare-source", "--endpoints", endpoint));
+      assertThat(late.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+      assertThat(late.out()).contains("compacted past");
+      assertThat(late.err()).contains("could not be compared");
     }
   }
 

@@ -88,7 +88,9 @@ final class RecoverDebianPackageTest {
     cp1.run(etcdctl("cp1") + "put later written");
     cp1.awaitSuccess("lodestone backup get later | grep written");
 
-    assertThat(cp1.followGuide("lodestone recover --undo")).contains("using cluster default");
+    // The package's own cluster has other addresses, so its revision cannot be raised.
+    assertThat(cp1.followGuide("lodestone recover --undo", 3))
+        .contains("using cluster default", "back at their old revision");
     assertThat(cp1.query("cat /etc/default/etcd")).doesNotContain("192.0.2.11");
 
     // An undo withdraws the plan from the repository that the settings name.

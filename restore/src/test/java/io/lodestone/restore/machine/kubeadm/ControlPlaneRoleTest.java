@@ -11,6 +11,7 @@ import io.lodestone.restore.archive.SnapshotImport;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.Remark;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.CertificateAuthority;

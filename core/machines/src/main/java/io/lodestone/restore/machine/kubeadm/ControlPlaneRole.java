@@ -8,6 +8,7 @@ import com.google.common.collect.Streams;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.systemd.SystemdService;
 import java.io.IOException;
 import java.io.UncheckedIOException;

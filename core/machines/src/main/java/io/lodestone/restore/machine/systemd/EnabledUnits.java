@@ -2,6 +2,7 @@ package io.lodestone.restore.machine.systemd;
 
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.os.Systemctl;
 import io.lodestone.restore.root.RootFiles;
@@ -26,29 +27,29 @@ import org.jspecify.annotations.NullMarked;
 public record EnabledUnits(Machine machine, Installation installation, Path folder) {
 
   /**
-   * Returns warnings about what was changed beyond the plan, or is left to do. A unit that was
-   * running although it is disabled stays so, since something else may be meant to start it.
+   * Returns what was changed beyond the plan, or is left to do. A unit that was running although it
+   * is disabled stays so, since something else may be meant to start it.
    */
-  public List<String> enable() throws IOException, InterruptedException {
-    List<String> warnings = new ArrayList<>();
+  public List<Remark> enable() throws IOException, InterruptedException {
+    List<Remark> remarks = new ArrayList<>();
     for (SystemdService service : units()) {
       // systemd calls a unit enabled once its alias is back, although no target wants it yet.
       boolean announced = isScheduled(service);
       if (announced || hasState(service, "disabled")) {
         String subject = service.unit() + " on " + machine.hostName();
-        if (service.wanted() || !tryEnable(service)) {
-          warnings.add(
-              subject
-                  + " is disabled; to start it after a reboot, run 'systemctl enable "
-                  + service.unit()
-                  + "'");
+        String hint = "to start it after a reboot, run 'systemctl enable " + service.unit() + "'";
+        if (service.wanted()) {
+          remarks.add(Remark.fact(subject + " is disabled; " + hint));
+        } else if (!tryEnable(service)) {
+          remarks.add(Remark.undone(subject + " is disabled, and could not be enabled", hint));
         } else if (!announced) {
-          warnings.add(
-              subject + " was disabled; it is enabled now, so that it starts after a reboot");
+          remarks.add(
+              Remark.fact(
+                  subject + " was disabled; it is enabled now, so that it starts after a reboot"));
         }
       }
     }
-    return warnings;
+    return remarks;
   }
 
   /** Adds a unit to those that {@link #enable} enables, also in a run that is resumed. */

@@ -1,4 +1,4 @@
-package io.lodestone.restore.machine.kubeadm;
+package io.lodestone.restore.machine;
 
 import io.lodestone.api.Shortfall;
 import java.util.Optional;
@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a step has changed in Kubernetes, or has left undone. Travels as JSON. Immutable.
+ * What a step has changed beyond its plan, or has left undone. Travels as JSON. Immutable.
  *
  * @param hint what a person has to do; empty if the step is done
  */
@@ -16,7 +16,7 @@ public record Remark(String text, Optional<String> hint) {
     return new Remark(text, Optional.empty());
   }
 
-  static Remark undone(String text, String hint) {
+  public static Remark undone(String text, String hint) {
     return new Remark(text, Optional.of(hint));
   }
 
