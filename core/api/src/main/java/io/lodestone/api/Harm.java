@@ -47,6 +47,9 @@ public record Harm(Kind kind, String description, String alternative, List<Remed
     /** A backup is stored unencrypted. */
     LOST_ENCRYPTION,
 
+    /** Backups are encrypted with a key that the saved copies of the keyset may lack. */
+    UNSAVED_KEY,
+
     /** A lock can get a second holder while the first believes that it still has it. */
     TWO_LOCK_HOLDERS,
 

@@ -43,7 +43,9 @@ final class EncryptionCommandsTest {
           repository,
           "--keyset",
           keys);
-      JsonNode rotated = Cli.report("backup", "keygen", "--rotate", "--file", keys);
+      Cli.run("backup", "keygen", "--rotate", "--file", keys);
+      JsonNode rotated =
+          Cli.report("backup", "keygen", "--rotate", "--file", keys, "--accept=unsaved-key");
       assertThat(rotated.get("keys").asInt()).isEqualTo(2);
       source.etcdctl("put", "secret", "of the garden");
       Cli.report(

@@ -174,7 +174,8 @@ final class WrappedKeysetTest {
       long first = keygen("--file " + plain).path("newestKey").asLong();
 
       keygen("--from " + plain + " --file " + wrapped + " --wrap " + key);
-      JsonNode rotated = keygen("--rotate --file " + wrapped);
+      Cli.run(Cli.words("backup keygen --rotate --file " + wrapped));
+      JsonNode rotated = keygen("--rotate --accept unsaved-key --file " + wrapped);
       keygen("--from " + wrapped + " --file " + copy + " --wrap none");
 
       assertThat(rotated.path("wrappedBy").asText()).isEqualTo(key);

@@ -85,22 +85,45 @@ public final class Keyset implements ContentCipher {
 
   /** A keyset with one new key, AES256_GCM_HKDF_1MB. */
   public static Keyset generate() {
-    return withNewKey(KeysetHandle.newBuilder());
+    return build(KeysetHandle.newBuilder().addEntry(newKey().makePrimary()));
   }
 
   /** The same keys, and a new one that encrypts from now on. */
   public Keyset rotated() {
-    return withNewKey(KeysetHandle.newBuilder(current.get().handle()));
+    return withWaitingKey().usingWaitingKey();
   }
 
-  private static Keyset withNewKey(KeysetHandle.Builder keys) {
+  /** The same keys, and a new one that encrypts nothing yet, so that it can be saved first. */
+  Keyset withWaitingKey() {
+    return build(KeysetHandle.newBuilder(current.get().handle()).addEntry(newKey()));
+  }
+
+  /** The id of the last key, if that is not the one that encrypts. */
+  Optional<Long> waitingKey() {
+    Keys keys = current.get();
+    KeysetHandle.Entry last = keys.handle().getAt(keys.handle().size() - 1);
+    return last.isPrimary() || !last.getStatus().equals(KeyStatus.ENABLED)
+        ? Optional.empty()
+        : Optional.of(Integer.toUnsignedLong(last.getId()));
+  }
+
+  /** The same keys, of which the last encrypts from now on. */
+  Keyset usingWaitingKey() {
+    KeysetHandle.Builder keys = KeysetHandle.newBuilder(current.get().handle());
+    keys.getAt(keys.size() - 1).makePrimary();
+    return build(keys);
+  }
+
+  private static KeysetHandle.Builder.Entry newKey() {
+    return KeysetHandle.generateEntryFromParameters(
+            PredefinedStreamingAeadParameters.AES256_GCM_HKDF_1MB)
+        .withRandomId();
+  }
+
+  private static Keyset build(KeysetHandle.Builder keys) {
     try {
       StreamingAeadConfig.register();
-      var entry =
-          KeysetHandle.generateEntryFromParameters(
-              PredefinedStreamingAeadParameters.AES256_GCM_HKDF_1MB);
-      return fixed(
-          Keys.of(keys.addEntry(entry.withRandomId().makePrimary()).build(), Optional.empty()));
+      return fixed(Keys.of(keys.build(), Optional.empty()));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java platform cannot make an AES key", e);
     }
