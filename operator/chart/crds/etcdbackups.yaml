@@ -262,9 +262,9 @@ spec:
                       no requests meanwhile.
                     type: string
                   drill:
-                    description: Test-restore the newest point, and compare it with
-                      the cluster's hash. The operator needs disk space for two copies
-                      of the database.
+                    description: 'Test-restore the newest point, and compare it with
+                      the cluster''s hash. The operator needs disk space for two copies
+                      of the database. Default: daily at 05:00.'
                     type: string
                   expire:
                     description: Delete whatever keep does not retain.
@@ -279,7 +279,8 @@ spec:
                       the cluster.
                     type: string
                   verify:
-                    description: Read and check every object again.
+                    description: 'Read and check every object again. Default: sundays
+                      at 06:00.'
                     type: string
                 type: object
               timeZone:

@@ -77,7 +77,7 @@ final class LodestoneOperatorTest {
     declare(
         "EtcdBackup",
         "own",
-        "cluster: own, accept: [lost-encryption], repository: {credentialsSecret: backups, address: 's3://"
+        "cluster: own, accept: [lost-encryption], schedules: {drill: never}, repository: {credentialsSecret: backups, address: 's3://"
             + objects.bucket()
             + "/own?region=us-east-1&endpoint="
             + objects.endpoint()
@@ -214,7 +214,7 @@ final class LodestoneOperatorTest {
     declare(
         "EtcdBackup",
         "repaired",
-        "cluster: repaired, accept: [lost-encryption], repository: {credentialsSecret: backups, address: '"
+        "cluster: repaired, accept: [lost-encryption], schedules: {drill: never}, repository: {credentialsSecret: backups, address: '"
             + address
             + "'}");
     awaitReason("etcdbackup/repaired", "RepairOutdated");
@@ -560,7 +560,7 @@ final class LodestoneOperatorTest {
               + receiver.getAddress().getPort()
               + "/t0ken");
       String spec =
-          "cluster: own, accept: [lost-encryption], repository: {credentialsSecret: azure, address: '"
+          "cluster: own, accept: [lost-encryption], schedules: {drill: never}, repository: {credentialsSecret: azure, address: '"
               + azure.address("own")
               + "'}, ";
       declare("EtcdBackup", "azure", spec + "notify: {secret: azure}");

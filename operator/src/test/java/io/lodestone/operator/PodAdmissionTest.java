@@ -297,7 +297,7 @@ final class PodAdmissionTest {
         name,
         "cluster: "
             + name
-            + ", accept: [lost-encryption], repository: {credentialsSecret: backups, address: '"
+            + ", accept: [lost-encryption], schedules: {drill: never}, repository: {credentialsSecret: backups, address: '"
             + address
             + "'}");
   }

@@ -117,7 +117,7 @@ final class RestoredVolumesTest {
         name,
         "cluster: "
             + of
-            + ", accept: [lost-encryption], repository: {credentialsSecret: backups, address: 's3://"
+            + ", accept: [lost-encryption], schedules: {drill: never}, repository: {credentialsSecret: backups, address: 's3://"
             + objects.bucket()
             + "/"
             + name

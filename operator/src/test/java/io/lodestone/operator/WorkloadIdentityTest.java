@@ -62,7 +62,7 @@ final class WorkloadIdentityTest {
             namespace,
             "EtcdBackup",
             "own",
-            "cluster: own, accept: [lost-encryption], repository: {address: 's3://backups/"
+            "cluster: own, accept: [lost-encryption], schedules: {drill: never}, repository: {address: 's3://backups/"
                 + namespace
                 + "?region=us-east-1&endpoint="
                 + endpoint

@@ -62,13 +62,6 @@ final class ClusterSettingsReader {
 
   private static final int RECLAIM_PERCENT = 80;
 
-  /** Retention deletes whole bases with their logs, so it needs new ones. */
-  private static final Map<ScheduledTask, String> NEEDED_BY_KEEP =
-      Map.of(
-          ScheduledTask.BASE, "daily at 02:30",
-          ScheduledTask.COMPACT, "every 10m",
-          ScheduledTask.EXPIRE, "daily at 04:00");
-
   private final SecretReader secrets;
 
   private final EncryptionRule rule;
@@ -337,18 +330,34 @@ final class ClusterSettingsReader {
     if (cluster.has(RECLAIM_ABOVE.key()) && !group.has(ScheduledTask.RECLAIM.label())) {
       schedules.put(ScheduledTask.RECLAIM, Schedule.of("every 1m", zone));
     }
-    if (cluster.has(KEEP.key()) && !group.has(ScheduledTask.EXPIRE.label())) {
-      NEEDED_BY_KEEP.forEach(
-          (task, when) -> {
-            boolean synthesized =
-                task == ScheduledTask.BASE && schedules.containsKey(ScheduledTask.SYNTHESIZE);
-            if (!group.has(task.label()) && !synthesized) {
-              schedules.put(task, Schedule.of(when, zone));
-            }
-          });
-    }
+    SettingsWriter.USUAL_SCHEDULES.forEach(
+        (task, when) -> {
+          if (!group.has(task.label()) && isImplied(task, cluster, group, schedules)) {
+            schedules.put(task, Schedule.of(when, zone));
+          }
+        });
     group.checkNames();
     return schedules;
+  }
+
+  /** Whether a task that the settings do not name gets its usual schedule. */
+  private static boolean isImplied(
+      ScheduledTask task,
+      SettingsGroup cluster,
+      SettingsGroup named,
+      Map<ScheduledTask, Schedule> schedules) {
+    boolean namesNone = Stream.of(ScheduledTask.values()).noneMatch(one -> named.has(one.label()));
+    boolean forKeep = cluster.has(KEEP.key()) && !named.has(ScheduledTask.EXPIRE.label());
+    return switch (task) {
+      case VERIFY -> true;
+      case DRILL -> !cluster.has(PREFIX.key());
+      case EXPIRE -> forKeep;
+      // Retention deletes whole bases with their logs, so it needs new ones.
+      case BASE -> namesNone || (forKeep && !schedules.containsKey(ScheduledTask.SYNTHESIZE));
+      case COMPACT -> namesNone || forKeep;
+      case INSPECT -> namesNone;
+      case SYNTHESIZE, COPY, DEFRAGMENT, RECLAIM -> false;
+    };
   }
 
   /**

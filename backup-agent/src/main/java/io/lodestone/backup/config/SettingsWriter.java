@@ -1,5 +1,6 @@
 package io.lodestone.backup.config;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.json.JsonMappers;
@@ -33,6 +34,16 @@ import org.jspecify.annotations.Nullable;
 public record SettingsWriter(AgentSettings settings) {
   public static final String HEADING =
       "# After a change: lodestone backup agent --check, then reload the agent.\n";
+
+  /** The schedules of new settings, and of a cluster that names none. */
+  static final ImmutableMap<ScheduledTask, String> USUAL_SCHEDULES =
+      ImmutableMap.of(
+          ScheduledTask.BASE, "daily at 02:30",
+          ScheduledTask.COMPACT, "every 10m",
+          ScheduledTask.EXPIRE, "daily at 04:00",
+          ScheduledTask.DRILL, "daily at 05:00",
+          ScheduledTask.VERIFY, "sundays at 06:00",
+          ScheduledTask.INSPECT, "every hour");
 
   private static final Pattern FILE_SETTING = Pattern.compile(".*-file|keyset|cacert|cert|key");
 
@@ -77,12 +88,7 @@ public record SettingsWriter(AgentSettings settings) {
         .etcdBinary()
         .ifPresent(etcd -> lines.add("    etcd-binary: " + quoted(etcd.toString())));
     lines.add("    schedules:    # in UTC");
-    lines.add("      base: daily at 02:30");
-    lines.add("      compact: every 10m");
-    lines.add("      expire: daily at 04:00");
-    lines.add("      drill: daily at 05:00");
-    lines.add("      verify: sundays at 06:00");
-    lines.add("      inspect: every hour");
+    USUAL_SCHEDULES.forEach((task, when) -> lines.add("      " + task.label() + ": " + when));
     Map<String, Object> notify = new LinkedHashMap<>();
     cluster.receivers().forEach((receiver, url) -> notify.putAll(url.toSettings(receiver)));
     cluster.command().ifPresent(program -> notify.put("command", program));

@@ -65,7 +65,13 @@ class AgentConfigFileTest {
     assertThat(prod.source().endpoints()).hasToString("[http://10.0.0.1:2379]");
     assertThat(prod.repository().address()).isEqualTo("/backups");
     assertThat(prod.flush()).isEqualTo(FlushPolicy.DEFAULT);
-    assertThat(prod.schedules()).isEmpty();
+    assertThat(prod.schedules())
+        .containsOnlyKeys(
+            ScheduledTask.BASE,
+            ScheduledTask.COMPACT,
+            ScheduledTask.DRILL,
+            ScheduledTask.VERIFY,
+            ScheduledTask.INSPECT);
     assertThat(config.listen()).isEmpty();
     assertThat(config.agentId()).contains(Long.toString(ProcessHandle.current().pid()));
   }
@@ -140,13 +146,17 @@ class AgentConfigFileTest {
     assertThat(two.flush().hashes())
         .isEqualTo(new SourceHashPolicy(Optional.of(Duration.ofMinutes(10)), 8 << 20));
     assertThat(one.schedules())
-        .containsOnly(
+        .hasSize(4)
+        .containsKeys(ScheduledTask.DRILL, ScheduledTask.VERIFY)
+        .contains(
             Map.entry(ScheduledTask.BASE, new Schedule("0 30 3 * * ?", berlin, Missed.RUN)),
             Map.entry(
                 ScheduledTask.EXPIRE, new Schedule("0 0 4 * * ?", ZoneId.of("UTC"), Missed.SKIP)));
     assertThat(one.flush().idleInterval()).isEqualTo(Duration.ofSeconds(30));
     assertThat(one.source().credentials().orElseThrow().password()).isEqualTo("s3cr3t");
-    assertThat(two.schedules()).containsOnlyKeys(ScheduledTask.EXPIRE, ScheduledTask.COMPACT);
+    assertThat(two.schedules())
+        .containsOnlyKeys(
+            ScheduledTask.EXPIRE, ScheduledTask.COMPACT, ScheduledTask.DRILL, ScheduledTask.VERIFY);
     assertThat(two.flush().interval()).isEqualTo(Duration.ofMillis(200));
     assertThat(two.flush().idleInterval()).isEqualTo(Duration.ofSeconds(5));
     assertThat(two.keep().orElseThrow().anyPoint()).isEqualTo(Duration.ofDays(7));
@@ -191,7 +201,8 @@ class AgentConfigFileTest {
             .get(0);
     assertThat(plan.flush().hashes()).isEqualTo(SourceHashPolicy.DEFAULT.every(Optional.empty()));
     assertThat(plan.schedules())
-        .containsOnly(
+        .containsOnlyKeys(ScheduledTask.BASE, ScheduledTask.DRILL)
+        .contains(
             Map.entry(
                 ScheduledTask.BASE,
                 new Schedule("0 30 3 * * ?", ZoneId.of("Europe/Berlin"), Missed.SKIP)));
@@ -236,10 +247,22 @@ class AgentConfigFileTest {
   @Test
   void keepBringsTheSchedulesThatItNeeds() {
     assertThat(schedulesBesideKeep(Map.of()))
-        .containsOnlyKeys(ScheduledTask.BASE, ScheduledTask.COMPACT, ScheduledTask.EXPIRE);
+        .containsOnlyKeys(
+            ScheduledTask.BASE,
+            ScheduledTask.COMPACT,
+            ScheduledTask.EXPIRE,
+            ScheduledTask.DRILL,
+            ScheduledTask.VERIFY,
+            ScheduledTask.INSPECT);
     assertThat(schedulesBesideKeep(Map.of("synthesize", "@daily", "compact", "never")))
-        .containsOnlyKeys(ScheduledTask.SYNTHESIZE, ScheduledTask.EXPIRE);
-    assertThat(schedulesBesideKeep(Map.of("expire", "0 0 4 * * ?")))
+        .containsOnlyKeys(
+            ScheduledTask.SYNTHESIZE,
+            ScheduledTask.EXPIRE,
+            ScheduledTask.DRILL,
+            ScheduledTask.VERIFY);
+    assertThat(
+            schedulesBesideKeep(
+                Map.of("expire", "0 0 4 * * ?", "drill", "never", "verify", "never")))
         .as("settings that name their own")
         .containsOnlyKeys(ScheduledTask.EXPIRE);
     assertThatThrownBy(() -> schedulesBesideKeep(Map.of("expire", "never")))
@@ -367,7 +390,12 @@ class AgentConfigFileTest {
     assertThat(plan.copyTo().orElseThrow().credentials()).isPresent();
     assertThat(plan.writer().compressionLevel()).isEqualTo(9);
     assertThat(plan.writer().uploads()).isEqualTo(4);
-    assertThat(plan.schedules()).containsOnlyKeys(ScheduledTask.COPY, ScheduledTask.SYNTHESIZE);
+    assertThat(plan.schedules())
+        .containsOnlyKeys(
+            ScheduledTask.COPY,
+            ScheduledTask.SYNTHESIZE,
+            ScheduledTask.DRILL,
+            ScheduledTask.VERIFY);
     assertThat(
             mistakes(
                 "clusters:",

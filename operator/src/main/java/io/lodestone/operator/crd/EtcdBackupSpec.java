@@ -138,10 +138,11 @@ public record EtcdBackupSpec(
       @JsonPropertyDescription("Build a new base from the log, without contacting the cluster.")
           Optional<String> synthesize,
       @JsonPropertyDescription("Delete whatever keep does not retain.") Optional<String> expire,
-      @JsonPropertyDescription("Read and check every object again.") Optional<String> verify,
+      @JsonPropertyDescription("Read and check every object again. Default: sundays at 06:00.")
+          Optional<String> verify,
       @JsonPropertyDescription(
               "Test-restore the newest point, and compare it with the cluster's hash. The"
-                  + " operator needs disk space for two copies of the database.")
+                  + " operator needs disk space for two copies of the database. Default: daily at 05:00.")
           Optional<String> drill,
       @JsonPropertyDescription("Bring copyTo up to date.") Optional<String> copy,
       @JsonPropertyDescription(

@@ -110,7 +110,7 @@ record TestNamespace(KubernetesNode node, String name) {
             + cluster
             + ", repository: {address: '"
             + repository(backup)
-            + "', credentialsSecret: backups}, accept: [lost-encryption]");
+            + "', credentialsSecret: backups}, accept: [lost-encryption], schedules: {drill: never}");
   }
 
   void change(Class<? extends HasMetadata> type, String resource, String spec) {
