@@ -3,6 +3,7 @@ package io.lodestone.backup.setup;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
@@ -79,6 +80,7 @@ public final class BackupSetup {
   private final String repository;
   private final Path file;
   private final Map<String, String> urls = new LinkedHashMap<>();
+  private final List<Shortfall> shortfalls = new ArrayList<>();
   private String name = "default";
   private Optional<ObjectStoreCredentials> credentials = Optional.empty();
   private Optional<String> keyset = Optional.empty();
@@ -104,9 +106,14 @@ public final class BackupSetup {
    *
    * @param keyset the address of the keys; empty if the backup is not encrypted
    * @param provedRevision the revision that the drill has restored
+   * @param shortfalls what the settings ask for, and the bucket does not allow
    */
   public record Result(
-      ClusterSettings settings, Optional<String> keyset, Lineage lineage, long provedRevision) {}
+      ClusterSettings settings,
+      Optional<String> keyset,
+      Lineage lineage,
+      long provedRevision,
+      List<Shortfall> shortfalls) {}
 
   private BackupSetup(ClientOptions cluster, String repository, Path file) {
     this.cluster = cluster;
@@ -425,6 +432,15 @@ public final class BackupSetup {
           store.location()
               + (used ? " already has backups, which will be continued" : " is writable"));
       bucket.ifPresent(report -> report.describe().forEach(steps));
+      bucket.stream()
+          .flatMap(report -> report.faults().stream())
+          .filter(fault -> fault.feature() == BucketReport.Feature.DELETION)
+          .forEach(
+              fault ->
+                  shortfalls.add(
+                      new Shortfall(
+                          "the backup works, but nothing can expire: " + fault.text(),
+                          fault.hint())));
       return used;
     }
   }
@@ -496,7 +512,8 @@ public final class BackupSetup {
               + (drill.captured().isPresent() ? ", and its hash equals the cluster's" : "")
               + (drill.sourceKeysEqual() ? ", and its keys equal the cluster's" : ""));
       outcome.quotaAdvice().ifPresent(steps);
-      return new Result(settings, keys, backup.lineage(), drill.transfer().revision());
+      return new Result(
+          settings, keys, backup.lineage(), drill.transfer().revision(), List.copyOf(shortfalls));
     }
   }
 

@@ -11,6 +11,7 @@ import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -43,7 +44,7 @@ final class EarlierSetup {
                               + " already contains settings, but their repository has no backup of this cluster",
                           "move that file away, and run this again"));
       long proved = repository.lastProof(lineage).map(DrillProof::revision).orElse(0L);
-      return new BackupSetup.Result(settings, named.keyset(), lineage, proved);
+      return new BackupSetup.Result(settings, named.keyset(), lineage, proved, List.of());
     }
   }
 }

@@ -1,7 +1,13 @@
 package io.lodestone.backup.setup;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.RedactedAddresses;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ClusterValues;
@@ -28,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Sets a cluster's machines up around a {@link BackupSetup}: the agent's service, automatic repair,
@@ -48,11 +55,13 @@ public record MachineSetup(
     Map<String, String> environment,
     Consumer<String> steps) {
 
-  /** The machines that get the same agent. */
-  public interface OtherHosts {
-    /** Returns, by host, a command that calls {@link MachineSetup#receive} there. */
-    Map<String, List<String>> commands() throws IOException, InterruptedException;
-  }
+  /**
+   * The machines that get the same agent.
+   *
+   * @param commands prepares them, and returns for each a command that calls {@link #receive} there
+   */
+  public record OtherHosts(
+      List<String> names, Operation.Action<Map<String, List<String>>> commands) {}
 
   /**
    * Finds the cluster to back up. Fails with a hint if this machine has no member that is
@@ -82,11 +91,72 @@ public record MachineSetup(
   }
 
   /**
-   * Takes the first backup, writes the settings, and sets the machines up.
+   * What a setup has done.
+   *
+   * @param backup empty if only machines were added to existing settings
+   * @param undone the steps that have failed without ending the setup
+   */
+  public record Done(Optional<BackupSetup.Result> backup, List<Shortfall> undone) {}
+
+  /** Each step of a setup proves itself, and fails the setup or reports that it is undone. */
+  private record Steps(List<Target> targets, Operation.Action<Done> work)
+      implements Operation<Plan, Done> {
+    @Override
+    public Plan plan() {
+      return new Plan.Simple(targets, List.of());
+    }
+
+    @Override
+    public Done act(Plan plan, Consent consent) throws IOException, InterruptedException {
+      return work.perform();
+    }
+
+    @Override
+    public List<Shortfall> prove(Plan plan, Done done) {
+      return Stream.concat(
+              done.backup().stream().flatMap(backup -> backup.shortfalls().stream()),
+              done.undone().stream())
+          .toList();
+    }
+  }
+
+  /**
+   * Returns the operation that takes the first backup, writes the settings, and sets the machines
+   * up. It replaces no settings and no key, and encrypts unless {@code backup} says otherwise.
    *
    * @param service whether to start the agent here
    */
-  public BackupSetup.Result create(BackupSetup backup, boolean service, OtherHosts others)
+  public Operation<Plan, Done> creating(BackupSetup backup, boolean service, OtherHosts others) {
+    Target repository = new Target.Backup(RedactedAddresses.text(backup.repository()));
+    return new Steps(
+        Stream.concat(Stream.of(repository), machines(others).stream()).toList(),
+        () -> create(backup, service, others));
+  }
+
+  /**
+   * Returns the operation that does what {@link #creating} has left undone after it wrote the
+   * settings. It may be repeated.
+   *
+   * @param wanted must agree with the settings; empty to take them as they are
+   */
+  public Operation<Plan, Done> finishing(
+      Optional<BackupSetup> wanted, boolean service, OtherHosts others) {
+    return new Steps(machines(others), () -> finish(wanted, service, others));
+  }
+
+  /** Returns the one that adds automatic repair, or other machines, to existing settings. */
+  public Operation<Plan, Done> extending(OtherHosts others) {
+    return new Steps(machines(others), () -> extend(others));
+  }
+
+  private List<Target> machines(OtherHosts others) {
+    return Stream.<Target>concat(
+            Stream.of(new Target.LocalPath(settings)),
+            others.names().stream().map(host -> new Target.Named("machine", host)))
+        .toList();
+  }
+
+  private Done create(BackupSetup backup, boolean service, OtherHosts others)
       throws IOException, InterruptedException {
     Optional<StartHook> hook = check(backup.cluster(), service);
     Map<String, String> variables = Map.of();
@@ -100,16 +170,10 @@ public record MachineSetup(
       backup.forService();
     }
     BackupSetup.Result result = backup.named(cluster).reportingTo(steps).run();
-    setUpMachines(result, hook, service, variables, others);
-    return result;
+    return setUpMachines(result, hook, service, variables, others);
   }
 
-  /**
-   * Does what {@link #create} has left undone after it wrote the settings. May be repeated.
-   *
-   * @param wanted must agree with the settings; empty to take them as they are
-   */
-  public BackupSetup.Result finish(Optional<BackupSetup> wanted, boolean service, OtherHosts others)
+  private Done finish(Optional<BackupSetup> wanted, boolean service, OtherHosts others)
       throws IOException, InterruptedException {
     Map<String, String> variables = Map.of();
     if (service || autoRepair) {
@@ -128,8 +192,8 @@ public record MachineSetup(
     if (wanted.isPresent()) {
       wanted.get().requireDoneBy(result, environment);
     }
-    setUpMachines(result, check(result.settings().source(), service), service, variables, others);
-    return result;
+    return setUpMachines(
+        result, check(result.settings().source(), service), service, variables, others);
   }
 
   /** Whether the existing settings were written for a service on this machine. */
@@ -147,7 +211,7 @@ public record MachineSetup(
     return hook;
   }
 
-  private void setUpMachines(
+  private Done setUpMachines(
       BackupSetup.Result result,
       Optional<StartHook> hook,
       boolean service,
@@ -162,11 +226,10 @@ public record MachineSetup(
       if (service) {
         new AgentService(agent()).start(result, hasNewVariables, steps);
       }
-      if (hook.isPresent()) {
-        install(hook.get());
-        reportInstalled(hook.get());
-      }
+      List<Shortfall> undone = hook.isPresent() ? install(hook.get()) : List.of();
+      hook.ifPresent(this::reportInstalled);
       startOn(others);
+      return new Done(Optional.of(result), undone);
     } catch (LodestoneException e) {
       remindOfKeyset(result);
       throw e;
@@ -185,21 +248,23 @@ public record MachineSetup(
     return !saved.isEmpty();
   }
 
-  /** Adds automatic repair, or other machines, to existing settings. May be repeated. */
-  public void extend(OtherHosts others) throws IOException, InterruptedException {
+  private Done extend(OtherHosts others) throws IOException, InterruptedException {
+    List<Shortfall> undone = List.of();
     if (autoRepair) {
-      reportInstalled(addRepair());
+      StartHook hook = prepareRepair();
+      undone = install(hook);
+      reportInstalled(hook);
     }
     startOn(others);
+    return new Done(Optional.empty(), undone);
   }
 
-  private StartHook addRepair() throws IOException, InterruptedException {
+  private StartHook prepareRepair() throws IOException, InterruptedException {
     ClientOptions source =
         ClusterValues.source(
             AgentSettings.read(settings).cluster(Optional.of(cluster)), agentVariables());
     StartHook hook = hookFor(source);
     record(source);
-    install(hook);
     return hook;
   }
 
@@ -210,8 +275,11 @@ public record MachineSetup(
       // The machine's first files must come from its agent, since they show that it works.
       AgentDelivery.awaitKeptFiles(
           new AgentConfigFile(settings, agentVariables()).read(), machine.hostName());
-      // The sending machine reports it.
-      StartHook unused = addRepair();
+      // The sending machine reports the repair, or this failure.
+      List<Shortfall> undone = install(prepareRepair());
+      if (!undone.isEmpty()) {
+        throw new LodestoneException(undone.get(0).description(), undone.get(0).hint());
+      }
     }
     return machine.hostName();
   }
@@ -247,9 +315,9 @@ public record MachineSetup(
     new InstallationRecorder(machine, source, Clock.systemUTC()).update();
   }
 
-  private void install(StartHook hook) throws IOException, InterruptedException {
+  private List<Shortfall> install(StartHook hook) throws IOException, InterruptedException {
     RepairService.install(hook, cluster, environment);
-    keepFiles();
+    return keepFiles();
   }
 
   private void reportInstalled(StartHook hook) {
@@ -259,7 +327,7 @@ public record MachineSetup(
   /**
    * The backup must know of the repair at once, or a replaced machine would come back without it.
    */
-  private void keepFiles() {
+  private List<Shortfall> keepFiles() {
     try {
       for (ClusterSettings one :
           new AgentConfigFile(settings, agentVariables()).read().clusters()) {
@@ -275,15 +343,17 @@ public record MachineSetup(
           }
         }
       }
+      return List.of();
     } catch (IOException | UncheckedIOException | LodestoneException e) {
-      steps.accept(
-          "warning: the backup does not know of the repair until the agent stores this machine's files: "
-              + FailureText.of(e));
+      return List.of(
+          new Shortfall(
+              "the repair is installed, but the backup does not know of it: " + FailureText.of(e),
+              "remove that cause, and run this again; a running agent also keeps trying"));
     }
   }
 
   private void startOn(OtherHosts others) throws IOException, InterruptedException {
-    for (Map.Entry<String, List<String>> host : others.commands().entrySet()) {
+    for (Map.Entry<String, List<String>> host : others.commands().perform().entrySet()) {
       String hostName = AgentDelivery.send(settings, host.getKey(), host.getValue());
       AgentDelivery.awaitKeptFiles(
           new AgentConfigFile(settings, agentVariables()).read(), hostName);

@@ -6,6 +6,7 @@ import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.WEBHOOK;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Outcome;
 import io.lodestone.api.ShellWords;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.backup.setup.AgentDelivery;
@@ -24,6 +25,7 @@ import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.operator.client.StatefulSetSetup;
 import io.lodestone.repository.RetentionPolicy;
@@ -219,19 +221,19 @@ public final class InitCommand implements Callable<Ending> {
     if ((!hosts.isEmpty() || (autoRepair && !service)) && hasSettingsForRepository(file)) {
       say("using " + file + " as it is; options that describe the backup are ignored");
       MachineSetup machines = machines(file, location);
-      Optional<BackupSetup.Result> finished = Optional.empty();
-      if (repository.isPresent() && service && machines.isMadeForService()) {
-        // This repeats the first command, which may have ended before it started the agent here.
-        finished =
-            Optional.of(machines.finish(Optional.empty(), true, () -> commandsOnHosts(file)));
-      } else {
-        machines.extend(() -> commandsOnHosts(file));
-      }
-      Report report = new Report().fact("settings", file);
-      output.print(report.fact("hosts", hosts));
-      sayReadiness(file, location);
-      finished.ifPresent(machines::remindOfKeyset);
-      return Ending.COMPLETE;
+      // That repeats the first command, which may have ended before it started the agent here.
+      boolean repeats = repository.isPresent() && service && machines.isMadeForService();
+      return Runner.of(command)
+          .run(
+              repeats
+                  ? machines.finishing(Optional.empty(), true, otherHosts(file))
+                  : machines.extending(otherHosts(file)),
+              (plan, outcome) -> {
+                Report report = new Report().fact("settings", file).fact("hosts", hosts);
+                output.print(report.shortfalls(outcome.shortfalls()));
+                sayReadiness(file, location);
+                outcome.result().backup().ifPresent(machines::remindOfKeyset);
+              });
     }
     boolean isRepeated =
         repository.isPresent()
@@ -247,19 +249,28 @@ public final class InitCommand implements Callable<Ending> {
       ask();
     }
     MachineSetup machines = machines(file, location);
-    BackupSetup.Result result;
     try {
       BackupSetup setup = describe(machines, location);
-      result =
-          isRepeated
-              ? machines.finish(Optional.of(setup), service, () -> commandsOnHosts(file))
-              : machines.create(setup, service, () -> commandsOnHosts(file));
+      return Runner.of(command)
+          .run(
+              isRepeated
+                  ? machines.finishing(Optional.of(setup), service, otherHosts(file))
+                  : machines.creating(setup, service, otherHosts(file)),
+              (plan, outcome) -> {
+                endBar();
+                sayReadiness(file, location);
+                print(
+                    machines,
+                    outcome,
+                    location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
+              });
     } finally {
       endBar();
     }
-    sayReadiness(file, location);
-    print(machines, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
-    return Ending.COMPLETE;
+  }
+
+  private MachineSetup.OtherHosts otherHosts(Path file) {
+    return new MachineSetup.OtherHosts(hosts, () -> commandsOnHosts(file));
   }
 
   private void sayReadiness(Path file, SettingsLocation location) {
@@ -326,7 +337,9 @@ public final class InitCommand implements Callable<Ending> {
             StatefulSetInit.receivers(Map.of("webhook", webhook, "slack", slack, "ping", ping)),
             autoRepair);
     StatefulSetInit init = new StatefulSetInit(statefulSet, options, output);
-    return statefulSet.run(client -> dryRun ? init.printManifests(client) : init.run(client, yes));
+    Runner runner = Runner.of(command).confirmed(yes || !statefulSet.canAsk());
+    return statefulSet.run(
+        client -> dryRun ? init.printManifests(client) : init.run(runner, client));
   }
 
   private void showRows(long rows) {
@@ -442,8 +455,9 @@ public final class InitCommand implements Callable<Ending> {
     }
   }
 
-  private void print(MachineSetup machines, BackupSetup.Result result, boolean isFound)
+  private void print(MachineSetup machines, Outcome<MachineSetup.Done> outcome, boolean isFound)
       throws IOException {
+    BackupSetup.Result result = outcome.result().backup().orElseThrow();
     Path file = machines.settings();
     output.print(
         new Report()
@@ -454,7 +468,8 @@ public final class InitCommand implements Callable<Ending> {
             .fact("keep", result.settings().keep().orElseThrow().text())
             .detail("lineage", result.lineage())
             .fact("provedRevision", result.provedRevision())
-            .fact("service", service));
+            .fact("service", service)
+            .shortfalls(outcome.shortfalls()));
     if (result.settings().files().isEmpty()) {
       say(
           "to keep etcd's certificates and settings too, "

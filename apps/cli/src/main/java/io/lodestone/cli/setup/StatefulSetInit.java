@@ -1,5 +1,6 @@
 package io.lodestone.cli.setup;
 
+import io.lodestone.api.Outcome;
 import io.lodestone.api.ShellWords;
 import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.cli.option.StatefulSetOption;
@@ -7,13 +8,15 @@ import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Presenter;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.operator.client.RepositoryAccess;
 import io.lodestone.operator.client.StatefulSetClient;
+import io.lodestone.operator.client.StatefulSetProtection;
 import io.lodestone.operator.client.StatefulSetSetup;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.RepositorySpec;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,12 +43,36 @@ record StatefulSetInit(
     return Ending.COMPLETE;
   }
 
-  Ending run(StatefulSetClient client, boolean confirmed) throws IOException, InterruptedException {
-    StatefulSetSetup setup = StatefulSetSetup.of(client, options);
-    List<String> warnings = setup.restartWarnings();
+  Ending run(Runner runner, StatefulSetClient client) throws IOException, InterruptedException {
+    return runner.run(
+        new StatefulSetProtection(client, options),
+        new Presenter<StatefulSetProtection.Steps, BackupResource>() {
+          @Override
+          public void showPlan(StatefulSetProtection.Steps steps) {
+            show(client, steps);
+          }
+
+          @Override
+          public void printOutcome(
+              StatefulSetProtection.Steps steps, Outcome<BackupResource> outcome) {
+            print(
+                client,
+                outcome,
+                created(steps)
+                    .filter(any -> options.encrypts())
+                    .map(one -> one.keyset().address()));
+          }
+        });
+  }
+
+  private Optional<RepositoryAccess> created(StatefulSetProtection.Steps steps) {
+    return options.repository().filter(any -> steps.isNew());
+  }
+
+  private void show(StatefulSetClient client, StatefulSetProtection.Steps steps) {
     target.say("The plan:");
     target.say("  back up     " + client.name() + " at " + client.server());
-    Optional<RepositoryAccess> created = options.repository().filter(any -> setup.isNew());
+    Optional<RepositoryAccess> created = created(steps);
     created.ifPresent(one -> target.say("  to          " + one.bucket().address()));
     created
         .filter(one -> !one.bucket().credentials().isEmpty())
@@ -54,19 +81,12 @@ record StatefulSetInit(
     if (options.autoRepair()) {
       target.say("  repair      add an init container, which restarts the pods one by one");
     }
-    warnings.forEach(warning -> target.say("  warning     " + warning));
-    if (!confirmed && target.canAsk()) {
-      target.confirm();
-    }
-    print(
-        client,
-        setup.run(),
-        created.filter(any -> options.encrypts()).map(one -> one.keyset().address()));
-    return Ending.COMPLETE;
+    steps.restartNotes().forEach(warning -> target.say("  warning     " + warning));
   }
 
   private void print(
-      StatefulSetClient client, BackupResource backup, Optional<String> localKeyset) {
+      StatefulSetClient client, Outcome<BackupResource> outcome, Optional<String> localKeyset) {
+    BackupResource backup = outcome.result();
     RepositorySpec repository = backup.getSpec().repository();
     Optional<String> keyset =
         localKeyset.or(() -> repository.keysetSecret().map(name -> "secret/" + name));
@@ -82,7 +102,7 @@ record StatefulSetInit(
         .getStatus()
         .lastProof
         .ifPresent(proof -> report.fact("provedRevision", proof.revision()));
-    output.print(report.detail("service", true));
+    output.print(report.detail("service", true).shortfalls(outcome.shortfalls()));
     keyset.ifPresent(
         one ->
             target.say(
