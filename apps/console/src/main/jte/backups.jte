@@ -2,7 +2,7 @@
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
 @import io.lodestone.repository.BackupVerdict
-@import io.lodestone.repository.remedy.RepositoryRemedy
+@import io.lodestone.console.text.RemedyCommands
 @param Frame frame
 @param BackupsPage page
 @template.part.layout(frame = frame, title = "Backups", section = "backups", content = @`
@@ -22,7 +22,7 @@
     !{var verdict = page.backup().get().backupVerdict();}
     <section id="verdict" class="card padded" aria-labelledby="restore-title">@template.part.readiness(readiness = page.backup().get().readiness())</section>
     @for(var finding : verdict.findings())
-      <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}@if(finding.remedies().contains(RepositoryRemedy.ACCEPT)) To accept this, run <code>lodestone backup accept</code>.@endif</span></p>
+      <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(RemedyCommands.hint(finding))}</span></p>
     @endfor
   @endif
   @if(page.repository().isEmpty())

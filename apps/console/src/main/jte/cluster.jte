@@ -31,7 +31,7 @@
           <li>${Formats.sentence(page.backupFailure().get().message())} ${Formats.sentence(page.backupFailure().get().hint())}</li>
         @endif
         @for(var concern : page.backupConcerns())
-          <li class="named">@template.part.verdict(verdict = Optional.of(concern.verdict()))<p>${Formats.sentence(concern.text())}@if(concern.kind() == Concern.Kind.NOT_PROVED && frame.mayChange()) <a href="${frame.action("drill").href()}">Run a drill…</a>@endif</p></li>
+          <li class="named">@template.part.verdict(verdict = Optional.of(concern.verdict()))<p>${Formats.sentence(concern.text())}@if(concern.hint().isPresent() && concern.kind() != Concern.Kind.NOT_PROVED) ${Formats.sentence(concern.hint().get())}@endif@if(concern.kind() == Concern.Kind.NOT_PROVED && frame.mayChange()) <a href="${frame.action("drill").href()}">Run a drill…</a>@endif</p></li>
         @endfor
       </ul>
       @if(page.restore().newest().isPresent())

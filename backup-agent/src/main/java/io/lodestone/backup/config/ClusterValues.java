@@ -1,13 +1,12 @@
 package io.lodestone.backup.config;
 
-import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.VerdictLimits;
 import io.lodestone.restore.settings.AgentSettings;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,16 +78,15 @@ public final class ClusterValues {
     return cluster.read(ClusterSettingsReader::expiresPredecessors);
   }
 
-  /** How old the newest point gets while nothing holds up the agent, allowing for a slow upload. */
-  public static Duration usualDelay(AgentSettings.Cluster cluster) {
-    return cluster.read(ClusterSettingsReader::flushPolicy).idleInterval().plusSeconds(10);
+  /** From which ages the backup counts as late or untested. */
+  public static VerdictLimits limits(ClusterSettings settings) {
+    return VerdictLimits.of(settings.flush().idleInterval(), settings.notifications().after());
   }
 
-  /** How old the newest point of a backup that works can be. */
-  public static Duration longestDelay(AgentSettings.Cluster cluster) {
+  /** From which ages the cluster's backup counts as late or untested. */
+  public static VerdictLimits limits(AgentSettings.Cluster cluster) {
     FlushPolicy flush = cluster.read(ClusterSettingsReader::flushPolicy);
-    return Comparators.max(
-        cluster.read(group -> AlarmSettingsReader.after(group, flush)),
-        flush.idleInterval().multipliedBy(2));
+    return VerdictLimits.of(
+        flush.idleInterval(), cluster.read(group -> AlarmSettingsReader.after(group, flush)));
   }
 }

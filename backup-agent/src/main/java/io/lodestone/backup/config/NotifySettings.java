@@ -1,6 +1,7 @@
 package io.lodestone.backup.config;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.repository.VerdictLimits;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
 import java.net.URI;
@@ -25,7 +26,7 @@ public record NotifySettings(
     Optional<ReloadingSecret> ping,
     Duration after,
     Duration pingInterval) {
-  static final Duration DEFAULT_AFTER = Duration.ofMinutes(5);
+  static final Duration DEFAULT_AFTER = VerdictLimits.DEFAULT.longestDelay();
   static final Duration DEFAULT_PING_INTERVAL = Duration.ofMinutes(1);
 
   public NotifySettings {

@@ -19,7 +19,8 @@ final class Defragmentation {
 
   /** Defragments the members among the endpoints, one after another. */
   void run() throws InterruptedException {
-    List<MemberSpace> members = Reclaim.of(cluster).defragment(step -> LOG.atDebug().log(step));
+    List<MemberSpace> members =
+        Reclaim.of(cluster).reportingTo(step -> LOG.atDebug().log(step)).defragment();
     for (MemberSpace member : members) {
       LOG.atInfo()
           .addKeyValue("member", member.endpoint())

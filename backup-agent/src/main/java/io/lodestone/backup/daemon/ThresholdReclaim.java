@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.client.ClientOptions;
@@ -71,8 +72,10 @@ final class ThresholdReclaim {
     try (ObjectStore store = door.open()) {
       Reclaim reclaim = cluster.backedUpIn(Repository.open(store, plan.repository().cipher()));
       ReclaimResult result =
-          reclaim.run(
-              reclaim.plan(), step -> LOG.atInfo().addKeyValue("cluster", plan.name()).log(step));
+          reclaim
+              .reportingTo(step -> LOG.atInfo().addKeyValue("cluster", plan.name()).log(step))
+              .run(Consent.NONE)
+              .requireComplete();
       if (result.isAbove(plan.reclaimPercent())) {
         throw new LodestoneException(
             "a member still uses " + plan.reclaimPercent() + " % of its quota: " + result.summary(),

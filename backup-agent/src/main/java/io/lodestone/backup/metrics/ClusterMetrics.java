@@ -55,6 +55,7 @@ public final class ClusterMetrics implements AgentListener {
   private volatile Role role = new Role(ClusterState.STARTING, "");
   private volatile Optional<Lineage> lineage = Optional.empty();
   private volatile Log log = Log.NONE;
+  private volatile Optional<Stored> lastStored = Optional.empty();
   private volatile Optional<BackupVerdict> verdict = Optional.empty();
 
   private volatile long progressNanos = System.nanoTime();
@@ -107,7 +108,21 @@ public final class ClusterMetrics implements AgentListener {
   @Override
   public void durable(long revision, Instant at, long waitingBytes) {
     log = new Log(Math.max(revision, log.captured), revision, Optional.of(at), waitingBytes);
+    lastStored = lineage.map(written -> new Stored(written, revision, at));
     madeProgress();
+  }
+
+  /** The state after an entry that this agent has stored. */
+  public record Stored(Lineage lineage, long revision, Instant at) {}
+
+  /** The last entry that this agent has stored, which stays while the agent fails. */
+  public Optional<Stored> lastStored() {
+    return lastStored;
+  }
+
+  /** Forgets {@link #lastStored}, since a person accepts its loss. */
+  public void forgetLastStored() {
+    lastStored = Optional.empty();
   }
 
   private void madeProgress() {

@@ -39,7 +39,9 @@ record VerdictMetrics(PrometheusRegistry registry, Map<String, ClusterMetrics> c
                 each(
                     (name, verdict) -> {
                       for (BackupVerdict.Kind kind : BackupVerdict.Kind.values()) {
-                        callback.call(verdict.has(kind) ? 1 : 0, name, kind.label());
+                        if (kind.isAudited()) {
+                          callback.call(verdict.has(kind) ? 1 : 0, name, kind.label());
+                        }
                       }
                     }))
         .register(registry);

@@ -1,14 +1,12 @@
 package io.lodestone.backup.status;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupJudge;
 import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.ForeignBackupException;
-import io.lodestone.repository.KeysetCheck;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageOwner;
@@ -24,7 +22,6 @@ import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.repository.remedy.UnmarkRemedy;
 import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.settings.AgentSettings;
@@ -68,10 +65,8 @@ public record BackupStatus(
     List<Earlier> earlier,
     Optional<RequestEstimate> requests,
     Optional<RehearsalRecord> rehearsal,
-    RecoveryStatus recovery) {
-  private static final String DELAY_HINT =
-      "check that etcd and the agent run, and read the agent's log";
-  private static final Duration UNTIL_FIRST_DRILL = Duration.ofDays(1);
+    RecoveryStatus recovery,
+    boolean encrypted) {
   private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
 
   public BackupStatus {
@@ -96,38 +91,18 @@ public record BackupStatus(
   public record Remark(String text, String hint, List<Remedy> remedies) {}
 
   /** Whether the lineage follows another one, and its first drill has neither run nor is late. */
-  public boolean awaitsFirstDrill(Instant now) {
+  public boolean awaitsFirstDrill() {
     return verdict.proved().isEmpty()
         && !verdict.has(BackupVerdict.Kind.DRILL_FAILED)
-        && !isDrillOverdue(verdict, earlier, now);
+        && !verdict.has(BackupVerdict.Kind.UNPROVED);
   }
 
   /** The last drill that an earlier lineage has passed. */
   public Optional<BackupVerdict.Proof> earlierProof() {
-    return lastProof(earlier);
-  }
 
-  private static Optional<BackupVerdict.Proof> lastProof(List<Earlier> earlier) {
     return earlier.stream()
         .flatMap(one -> one.proved().stream())
         .max(Comparator.comparing(BackupVerdict.Proof::at));
-  }
-
-  /**
-   * A new lineage continues the drills of the one before it, and has at least a day for its own.
-   */
-  private static boolean isDrillOverdue(BackupVerdict verdict, List<Earlier> earlier, Instant now) {
-    boolean isNew =
-        verdict.proved().isEmpty()
-            && earlier.stream()
-                .flatMap(one -> one.coverage().ranges().stream())
-                .anyMatch(range -> range.to().plus(UNTIL_FIRST_DRILL).isAfter(now));
-    return !isNew
-        && verdict
-            .proved()
-            .or(() -> lastProof(earlier))
-            .filter(proof -> proof.at().plus(DrillProof.MAX_AGE).isAfter(now))
-            .isEmpty();
   }
 
   /** Audits the lineage to which a cluster's backups go now. Fails if its keyset cannot read it. */
@@ -210,44 +185,21 @@ public record BackupStatus(
       AgentSettings.Cluster cluster,
       Clock clock)
       throws IOException {
-    Duration longestDelay = ClusterValues.longestDelay(cluster);
-    // The time that a long audit takes is no delay of the backup.
-    Instant asked = clock.instant();
-    BackupVerdict verdict = repository.audit(lineage, clock).run();
-    KeysetCheck.require(repository.source(lineage));
+    BackupVerdict verdict =
+        BackupJudge.verdict(repository, lineage, seen, ClusterValues.limits(cluster), clock);
+    requireReadable(verdict);
     LineageDescription stored = repository.describe(lineage);
     Instant now = clock.instant();
     List<Remark> problems = new ArrayList<>();
     List<Remark> warnings = new ArrayList<>();
-    if (seen.isPresent()) {
-      repository
-          .rollbackCheck(clock)
-          .find(seen.get())
-          .ifPresent(
-              found ->
-                  problems.add(
-                      new Remark(found.text(), found.hint(), List.of(RepositoryRemedy.ACCEPT))));
-    }
+
     for (BackupVerdict.Finding finding : verdict.findings()) {
       (finding.kind().isProblem() ? problems : warnings)
           .add(new Remark(finding.text(), finding.hint(), finding.remedies()));
     }
-    Duration delay =
-        verdict.restorable().map(end -> Duration.between(end.at(), asked)).orElse(Duration.ZERO);
-    if (delay.compareTo(longestDelay) > 0) {
-      problems.add(remark("backups have stopped", DELAY_HINT));
-    } else if (delay.compareTo(ClusterValues.usualDelay(cluster)) > 0) {
-      warnings.add(
-          remark("nothing has been backed up for " + Quantities.duration(delay), DELAY_HINT));
-    }
+
     List<Earlier> earlier = earlier(repository, lineage, clock);
-    if (isDrillOverdue(verdict, earlier, now)) {
-      warnings.add(
-          new Remark(
-              "no drill has proved it in the last week",
-              "test that it can be restored",
-              List.of(RepositoryRemedy.RUN_DRILL)));
-    }
+
     ClusterValues.keepSuspension(cluster)
         .ifPresent(found -> warnings.add(remark(found.text(), found.hint())));
     CertificateExpiry.warnings(
@@ -257,7 +209,11 @@ public record BackupStatus(
     warnings.addAll(members.warnings());
     warnings.addAll(RepairWarnings.read(repository, lineage, earlier, now));
     RecoveryStatus recovery =
-        RecoveryStatus.of(repository.fileSets(), members.voters(), asked.minus(delay), now);
+        RecoveryStatus.of(
+            repository.fileSets(),
+            members.voters(),
+            verdict.restorable().map(BackupVerdict.Point::at).orElse(now),
+            now);
     warnings.addAll(recovery.missing());
     warnings.addAll(deletions(repository, lineage, now));
     LineageOwner owner = repository.owner(lineage);
@@ -280,7 +236,18 @@ public record BackupStatus(
         RequestEstimate.of(stored, repository.isUpgraded())
             .filter(any -> ObjectStores.isRemote(repository.location())),
         repository.lastRehearsal(lineage),
-        recovery);
+        recovery,
+        repository.isEncrypted(lineage));
+  }
+
+  /** The rest of a status is in notes that need the keys too. */
+  private static void requireReadable(BackupVerdict verdict) {
+    for (BackupVerdict.Finding found : verdict.findings()) {
+      if (found.kind() == BackupVerdict.Kind.UNREADABLE) {
+        throw new LodestoneException(found.text(), found.hint())
+            .remediedBy(found.remedies().toArray(Remedy[]::new));
+      }
+    }
   }
 
   /** No agent audits a lineage that has ended, so this does. */

@@ -33,6 +33,7 @@ final class NotificationRulesTest {
     }
     series.put("task_NAME", "task_failing");
     Stream.of(BackupVerdict.Kind.values())
+        .filter(BackupVerdict.Kind::isAudited)
         .filter(BackupVerdict.Kind::isProblem)
         .forEach(kind -> series.put(kind.label(), selector("backup_finding", kind.label())));
     Stream.of(MachineFinding.Kind.values())
@@ -70,7 +71,7 @@ final class NotificationRulesTest {
     assertThat(overlooked.group(1).split("\\|", -1))
         .containsExactlyInAnyOrderElementsOf(
             Stream.of(BackupVerdict.Kind.values())
-                .filter(kind -> !kind.isProblem())
+                .filter(kind -> kind.isAudited() && !kind.isProblem())
                 .map(BackupVerdict.Kind::label)
                 .toList());
   }

@@ -1,5 +1,6 @@
 package io.lodestone.api;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,5 +19,18 @@ public record Outcome<R>(R result, List<Shortfall> shortfalls) {
   /** Whether the state that was asked for holds. */
   public boolean isComplete() {
     return shortfalls.isEmpty();
+  }
+
+  /**
+   * Returns the result, or fails with the first shortfall. For services, which have no exit code.
+   */
+  @CanIgnoreReturnValue
+  public R requireComplete() {
+    if (isComplete()) {
+      return result;
+    }
+    Shortfall first = shortfalls.get(0);
+    throw new LodestoneException(first.description(), first.hint())
+        .remediedBy(first.remedies().toArray(Remedy[]::new));
   }
 }

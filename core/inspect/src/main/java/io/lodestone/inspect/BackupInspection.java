@@ -1,45 +1,44 @@
 package io.lodestone.inspect;
 
 import io.lodestone.api.Quantities;
+import io.lodestone.repository.BackupJudge;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
-import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.VerdictLimits;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports the {@link BackupVerdict} on a cluster's backup, whether the backup and its last drill
- * are recent enough, whether it has gaps, and whether its bucket keeps and locks versions.
+ * Reports the {@link BackupVerdict} on a cluster's backup, whether it has gaps, and whether its
+ * bucket keeps and locks versions.
  */
 final class BackupInspection implements Inspection {
   private final Repository repository;
   private final Lineage lineage;
-  private final Duration oldest;
-  private final Duration longestUnproved;
+  private final Optional<SeenEntry> lastSeen;
+  private final VerdictLimits limits;
   private final Clock clock;
 
   /**
    * @param repository the caller closes it
-   * @param oldest how old the newest restorable point may be
-   * @param longestUnproved how old the last drill may be
+   * @param lastSeen the newest entry that this machine has seen stored
    */
   BackupInspection(
       Repository repository,
       Lineage lineage,
-      Duration oldest,
-      Duration longestUnproved,
+      Optional<SeenEntry> lastSeen,
+      VerdictLimits limits,
       Clock clock) {
     this.repository = repository;
     this.lineage = lineage;
-    this.oldest = oldest;
-    this.longestUnproved = longestUnproved;
+    this.lastSeen = lastSeen;
+    this.limits = limits;
     this.clock = clock;
   }
 
@@ -51,10 +50,10 @@ final class BackupInspection implements Inspection {
   @Override
   public List<InspectionFinding> inspect() throws IOException {
     LineageDescription described = repository.describe(lineage);
-    BackupVerdict verdict = repository.audit(lineage, clock).run();
+    BackupVerdict verdict = BackupJudge.verdict(repository, lineage, lastSeen, limits, clock);
     List<InspectionFinding> seen = new ArrayList<>();
     verdict.findings().forEach(found -> seen.add(finding(found)));
-    verdict.restorable().map(this::freshness).ifPresent(seen::add);
+    verdict.restorable().map(this::end).ifPresent(seen::add);
     if (!described.gaps().isEmpty()) {
       seen.add(
           InspectionFinding.warning(
@@ -81,7 +80,7 @@ final class BackupInspection implements Inspection {
                             + match.revision()
                             + ", "
                             + Quantities.time(match.at()))));
-    seen.add(proof(verdict.proved()));
+    verdict.proved().map(this::proof).ifPresent(seen::add);
     repository
         .protection()
         .ifPresent(bucket -> seen.add(InspectionFinding.fine("bucket", bucket.describe())));
@@ -96,33 +95,15 @@ final class BackupInspection implements Inspection {
     return finding.remediedBy(found.remedies());
   }
 
-  private InspectionFinding freshness(BackupVerdict.Point last) {
-    String seen =
-        "complete up to revision " + last.revision() + ", as of " + Quantities.time(last.at());
-    return age(last.at()).compareTo(oldest) <= 0
-        ? InspectionFinding.fine(lineage.toString(), seen)
-        : InspectionFinding.problem(
-            lineage.toString(),
-            seen + ": older than " + Quantities.duration(oldest),
-            "is an agent running? Check its log and its /metrics");
+  private InspectionFinding end(BackupVerdict.Point last) {
+    return InspectionFinding.fine(
+        lineage.toString(),
+        "complete up to revision " + last.revision() + ", as of " + Quantities.time(last.at()));
   }
 
-  private InspectionFinding proof(Optional<BackupVerdict.Proof> proof) {
-    if (proof.isEmpty()) {
-      return InspectionFinding.warning(
-              lineage.toString(), "never proved by a drill", "test that it can be restored")
-          .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
-    }
-    String seen =
-        "proved at revision " + proof.get().revision() + ", " + Quantities.time(proof.get().at());
-    return age(proof.get().stateAt().orElse(proof.get().at())).compareTo(longestUnproved) <= 0
-        ? InspectionFinding.fine(lineage.toString(), seen)
-        : InspectionFinding.warning(
-                lineage.toString(), seen + ": too long ago", "test that it can be restored")
-            .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
-  }
-
-  private Duration age(Instant then) {
-    return Duration.between(then, clock.instant());
+  private InspectionFinding proof(BackupVerdict.Proof proof) {
+    return InspectionFinding.fine(
+        lineage.toString(),
+        "proved at revision " + proof.revision() + ", " + Quantities.time(proof.at()));
   }
 }

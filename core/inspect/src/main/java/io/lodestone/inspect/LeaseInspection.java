@@ -75,8 +75,11 @@ public final class LeaseInspection implements Inspection {
                           "key " + KeyText.of(key), "its lease does not exist", "")));
     }
     if (!found.complete()) {
+      // Whoever has asked for just this check must not take an unfinished one for a pass.
+      InspectionFinding.Verdict verdict =
+          detailed ? InspectionFinding.Verdict.PROBLEM : InspectionFinding.Verdict.WARNING;
       findings.add(
-          InspectionFinding.warning("cluster", "the scan did not finish", "allow more time")
+          new InspectionFinding(verdict, "cluster", "the scan did not finish", "allow more time")
               .remediedBy(List.of(InspectionRemedy.SCAN_LONGER)));
     }
     return findings.isEmpty()

@@ -9,10 +9,12 @@ import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.VerdictLimits;
+import io.lodestone.repository.state.SeenEntries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +29,19 @@ import org.slf4j.LoggerFactory;
  * Chooses the lineages of a cluster in a repository, and runs the inspections that read them.
  *
  * @param wanted some of {@link #NAMES}, at least one
+ * @param memory what this machine has seen stored
+ * @param clusterName the name in the settings, if they are used
  * @param revisions how many of the newest revisions {@code requests} analyzes
  * @param work a directory for temporary files
  */
 @NullMarked
 public record RepositoryInspections(
-    List<String> wanted, Duration maxBackupAge, Duration maxProofAge, long revisions, Path work) {
+    List<String> wanted,
+    VerdictLimits limits,
+    SeenEntries memory,
+    Optional<String> clusterName,
+    long revisions,
+    Path work) {
   public static final List<String> NAMES = List.of("backup", "requests", "keys");
 
   private static final Logger LOG = LoggerFactory.getLogger(RepositoryInspections.class);
@@ -63,9 +72,8 @@ public record RepositoryInspections(
 
   private void addBackup(InspectionRunner findings, Repository opened, Lineage lineage)
       throws IOException, InterruptedException {
-    runIfWanted(
-        findings,
-        new BackupInspection(opened, lineage, maxBackupAge, maxProofAge, Clock.systemUTC()));
+    Optional<SeenEntry> seen = memory.find(opened.location(), clusterName, lineage);
+    runIfWanted(findings, new BackupInspection(opened, lineage, seen, limits, Clock.systemUTC()));
     Optional<LogTail> end = opened.tail(lineage);
     if (end.isPresent()) {
       runIfWanted(

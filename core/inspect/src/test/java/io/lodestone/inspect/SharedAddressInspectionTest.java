@@ -2,6 +2,7 @@ package io.lodestone.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.inspect.InspectionFinding.Kind;
@@ -70,7 +71,7 @@ final class SharedAddressInspectionTest {
     ReclaimPlan plan = reclaim.plan();
     service.balance(etcd.endpoints());
 
-    reclaim.run(plan, step -> {});
+    assertThat(reclaim.run(plan, Consent.NONE).shortfalls()).isEmpty();
 
     for (EtcdMember member : etcd.members()) {
       assertThat(member.log()).containsOnlyOnce("starting defragment");

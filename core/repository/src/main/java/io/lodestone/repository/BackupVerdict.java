@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * Whether the backup of one lineage can be relied on: up to when it can be restored, up to when a
- * drill has proved that, and what is wrong with it. Every front end shows this verdict, and
- * computes none of its own. Immutable.
+ * drill has proved that, and what is wrong with it. An audit finds what the repository alone shows,
+ * and a {@link BackupJudge} adds the rest. No front end computes a verdict of its own. Immutable.
  *
  * @param restorable the newest point that needs no object known to be damaged; empty if there is
  *     none
@@ -91,6 +91,10 @@ public record BackupVerdict(
    * these names, so they must not change.
    */
   public enum Kind {
+    /** The keys at hand cannot read the newest point. */
+    UNREADABLE,
+    /** The backup lacks an entry that was seen stored. */
+    ROLLED_BACK,
     /** The newest point needs an object that is damaged or missing. */
     NEWEST_DAMAGED,
     /** No base was finished yet. */
@@ -108,6 +112,8 @@ public record BackupVerdict(
     SOURCE_FENCED,
     /** The newest point is intact, but some other object is not. */
     HISTORY_DAMAGED,
+    /** The newest point is older than that of a working backup can be. */
+    STOPPED,
     /** The lineage before this one was damaged. Only a warning: this one is intact. */
     RESTARTED,
     /** A member differs from the majority. Only a warning: the backup reads the others. */
@@ -135,7 +141,23 @@ public record BackupVerdict(
     BUCKET_UNSAFE,
 
     /** Deletion, old versions or object lock do not work. Only a warning: a restore does. */
-    BUCKET_LIMITED;
+    BUCKET_LIMITED,
+    /** The newest point is older than usual. Only a warning: the agent may be busy. */
+    DELAYED,
+    /** No drill has passed lately. Only a warning: nothing is known to be wrong. */
+    UNPROVED;
+
+    /**
+     * Whether an audit finds it, and so an agent reports it. A {@link BackupJudge} adds the others.
+     */
+    public boolean isAudited() {
+      return this != UNREADABLE && this != ROLLED_BACK && !isAboutAge();
+    }
+
+    /** Whether time alone brings it about. The stored points are as good as they were. */
+    public boolean isAboutAge() {
+      return this == STOPPED || this == DELAYED || this == UNPROVED;
+    }
 
     public boolean isProblem() {
       return this != RESTARTED
@@ -143,6 +165,8 @@ public record BackupVerdict(
           && this != MEMBER_SCAN_UNFINISHED
           && this != REHEARSAL_FAILED
           && this != BUCKET_LIMITED
+          && this != DELAYED
+          && this != UNPROVED
           && this != LOCK_RENEWAL_PARTIAL
           && this != LOCK_RENEWAL_OVERDUE;
     }

@@ -1,5 +1,7 @@
 package io.lodestone.repository;
 
+import java.util.List;
+
 /**
  * The result of compacting a backup log. Immutable.
  *
@@ -7,5 +9,15 @@ package io.lodestone.repository;
  * @param written the number of objects of the log that replace them
  * @param deleted the number of objects that were deleted, including pieces of merged entries and
  *     leftovers of earlier runs
+ * @param skipped why runs of entries that were due have not been merged
  */
-public record CompactionReport(long merged, long written, long deleted) {}
+public record CompactionReport(long merged, long written, long deleted, List<String> skipped) {
+  public CompactionReport {
+    skipped = List.copyOf(skipped);
+  }
+
+  /** The report of a compaction that has skipped nothing. */
+  public CompactionReport(long merged, long written, long deleted) {
+    this(merged, written, deleted, List.of());
+  }
+}

@@ -60,7 +60,8 @@ final class LogMaintenance {
     return new Expiry(storage.log(plan.lineage()), plan, damage).execute();
   }
 
-  ExpiryReport expire(Lineage lineage, RetentionPolicy policy, Clock clock) throws IOException {
+  ExpiryReport expire(ExpiryPlan first, RetentionPolicy policy, Clock clock) throws IOException {
+    Lineage lineage = first.lineage();
     for (Lineage timeline : storage.lineages()) {
       if (timeline.clusterId() == lineage.clusterId()) {
         new Marks(storage.log(timeline)).removeRunOut(clock.instant());
@@ -68,7 +69,7 @@ final class LogMaintenance {
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        return expire(planExpiry(lineage, policy, clock.instant()));
+        return expire(attempt == 1 ? first : planExpiry(lineage, policy, clock.instant()));
       } catch (Expiry.OutdatedPlanException e) {
         if (attempt == EXPIRY_ATTEMPTS) {
           throw e;

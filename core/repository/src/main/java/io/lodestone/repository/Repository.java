@@ -11,6 +11,7 @@ import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.notes.SecondRepositories;
@@ -205,6 +206,11 @@ public final class Repository implements AutoCloseable {
     return root.announceNotices();
   }
 
+  /** Whether the newest point of a lineage was stored encrypted. */
+  public boolean isEncrypted(Lineage lineage) throws IOException {
+    return root.isEncrypted(log(lineage));
+  }
+
   /** Whether the repository has the version of {@link #upgradeFormat}. */
   public boolean isUpgraded() throws IOException {
     return root.requiresNotices();
@@ -329,6 +335,11 @@ public final class Repository implements AutoCloseable {
   public void accept(Lineage lineage) throws IOException {
     checks.accept(lineage);
     new LateRevisionFinder(this, lineage).find().accept().record(log(lineage));
+  }
+
+  /** Records that a person accepts the loss of the older points that need a verdict's damage. */
+  public void acceptDamage(BackupVerdict verdict) throws IOException {
+    new CheckResults(log(verdict.lineage())).acceptDamage(verdict.damage());
   }
 
   // Reading
@@ -684,7 +695,13 @@ public final class Repository implements AutoCloseable {
    */
   public ExpiryReport expire(Lineage lineage, RetentionPolicy policy, Clock clock)
       throws IOException {
-    return maintenance.expire(lineage, policy, clock);
+    return expire(planExpiry(lineage, policy, clock.instant()), policy, clock);
+  }
+
+  /** The same, beginning with a plan that was made for this policy. */
+  public ExpiryReport expire(ExpiryPlan first, RetentionPolicy policy, Clock clock)
+      throws IOException {
+    return maintenance.expire(first, policy, clock);
   }
 
   /** Lists the lineages before {@code current}, and plans their expiry. */

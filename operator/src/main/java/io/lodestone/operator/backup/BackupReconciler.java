@@ -4,6 +4,7 @@ import com.google.common.base.CaseFormat;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.backup.daemon.BackupSupervisor;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.ClusterState;
@@ -15,6 +16,7 @@ import io.lodestone.operator.control.ResourceReconciler;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.ResourceStatus;
@@ -45,16 +47,20 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
 
   private static final String JOBS = "JobsCanStart";
 
-  /** After this, a backup is behind, and the status of a silent writer is outdated. */
+  /** After this, the status of a silent writer is outdated. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final int MOST_WARNINGS = 20;
   private static final Duration HISTORY_AGE = Duration.ofMinutes(10);
 
+  /** How often a backup that stores nothing is checked for a rollback, and its keys are tried. */
+  private static final Duration STALLED_VERDICT_AGE = Duration.ofMinutes(1);
+
   private final BackupSupervisor supervisor;
   private final BackupRequests requests;
   private final Map<String, RunningBackup> running = new ConcurrentHashMap<>();
   private final BackgroundCalls<StoredHistory> histories = backgroundCalls(Assessment.RETRYING);
+  private final BackgroundCalls<StoredVerdict> verdicts = backgroundCalls(Assessment.RETRYING);
   private final RestoreForecast forecast =
       new RestoreForecast(
           operator, backgroundCalls(Assessment.RETRYING), backgroundCalls(Assessment.RETRYING));
@@ -83,7 +89,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     }
     resource.getStatus().secondsBehind = Optional.empty();
     if (backup != null) {
-      showDamage(resource, backup.state());
+      showNotWriting(resource, backup);
     }
     resource.setReady(backup == null ? accepted : notWriting(backup.state()));
     return SOON;
@@ -161,10 +167,16 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     Optional<Instant> durableAt = state.durableAt();
     long revision = state.durableRevision();
     BackupHints hints = hints(resource);
+    Optional<BackupVerdict.Finding> delay =
+        durableAt.flatMap(
+            at -> ClusterValues.limits(backup.settings()).judgeDelay(at, Instant.now()));
+    Optional<BackupVerdict> verdict = verdict(resource, backup, delay.isPresent());
     Assessment ready =
         durableAt.isEmpty()
             ? Assessment.no("Starting", "storing its first changes, or a base")
-            : problem(hints, state).orElseGet(() -> freshness(resource, backup, durableAt.get()));
+            : problem(hints, state, verdict)
+                .or(() -> delay.map(found -> late(resource, found, durableAt.get())))
+                .orElse(Assessment.yes("Writing", "storing every change"));
     boolean due =
         status.durableRevision.isEmpty()
             || !isObservedWithin(status, STEADY.dividedBy(2))
@@ -175,11 +187,8 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
                 .isEmpty();
     resource.setReady(ready);
     resource.setCondition(EtcdBackupStatus.TASKS, tasks(state));
-    state
-        .verdict()
-        .ifPresent(
-            verdict ->
-                resource.setCondition(EtcdBackupStatus.RESTORABLE, restorable(hints, verdict)));
+    verdict.ifPresent(
+        known -> resource.setCondition(EtcdBackupStatus.RESTORABLE, restorable(hints, known)));
     if (due) {
       status.writer = Optional.of(operator.identity());
       status.observedTime = Optional.of(ResourceStatus.time(Instant.now()));
@@ -214,7 +223,8 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
               history.showIn(status);
               status.warnings =
                   Stream.concat(
-                          warnings(hints, state),
+                          verdict.or(state::verdict).stream()
+                              .flatMap(known -> warnings(hints, known)),
                           history.incidents().stream()
                               .map(
                                   one ->
@@ -228,8 +238,38 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
                 requests.drillOnce(backup.settings(), lineage);
               }
             });
+    Optional<EtcdBackupSpec.Request> served = status.lastRequest;
     requests.serve(resource, backup.settings().repository());
+    if (!status.lastRequest.equals(served)
+        && status.lastRequest.filter(BackupRequests::accepts).isPresent()) {
+      state.forgetLastStored();
+    }
     return true;
+  }
+
+  /** Empty until the repository has been read, unless the agent itself knows of a problem. */
+  private Optional<BackupVerdict> verdict(
+      BackupResource resource, RunningBackup backup, boolean stalled) {
+    ClusterMetrics state = backup.state();
+    EtcdBackupStatus status = resource.getStatus();
+    // A lineage that the agent is only beginning has nothing to judge yet.
+    Optional<Lineage> lineage =
+        state
+            .verdict()
+            .map(BackupVerdict::lineage)
+            .or(() -> status.lineage.filter(any -> stalled).flatMap(Lineage::parse));
+    return lineage
+        .flatMap(
+            judged ->
+                verdicts
+                    .latest(
+                        resource,
+                        List.of(backup.section(), judged, stalled, status.lastRequest),
+                        any -> stalled ? STALLED_VERDICT_AGE : HISTORY_AGE,
+                        () -> StoredVerdict.read(backup.settings(), judged, state.lastStored()))
+                    .value())
+        .map(stored -> stored.judged(state.verdict(), state.durableAt(), Instant.now()))
+        .or(() -> state.verdict().filter(known -> known.problem().isPresent()));
   }
 
   private BackupHints hints(BackupResource resource) {
@@ -242,29 +282,30 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
             .map(EtcdClusterSpec.StatefulSetMembers::name));
   }
 
-  /** While an agent fails because of damage, the status must not promise what was lost. */
-  private void showDamage(BackupResource resource, ClusterMetrics state) {
-    state
-        .verdict()
-        .filter(verdict -> verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED))
+  /** While an agent fails, the status must not promise what was lost or cannot be read. */
+  private void showNotWriting(BackupResource resource, RunningBackup backup) {
+    if (backup.state().state() == ClusterState.STANDBY) {
+      return;
+    }
+    verdict(resource, backup, backup.state().state() == ClusterState.FAILING)
         .ifPresent(
             verdict -> {
               resource.setCondition(
                   EtcdBackupStatus.RESTORABLE, restorable(hints(resource), verdict));
-              resource.getStatus().restorableTo =
-                  verdict
-                      .restorable()
-                      .map(point -> EtcdBackupStatus.Point.of(point.revision(), point.at()));
+              if (verdict.problem().filter(found -> !found.kind().isAboutAge()).isPresent()) {
+                resource.getStatus().restorableTo =
+                    verdict
+                        .restorable()
+                        .map(point -> EtcdBackupStatus.Point.of(point.revision(), point.at()));
+              }
             });
   }
 
-  private static Stream<String> warnings(BackupHints hints, ClusterMetrics state) {
-    return state.verdict().stream()
-        .flatMap(
-            verdict ->
-                verdict.findings().stream()
-                    .filter(found -> !found.kind().isProblem())
-                    .map(found -> describe(hints, found, verdict)));
+  /** A delay is left to the condition Ready. */
+  private static Stream<String> warnings(BackupHints hints, BackupVerdict verdict) {
+    return verdict.findings().stream()
+        .filter(found -> !found.kind().isProblem() && found.kind() != BackupVerdict.Kind.DELAYED)
+        .map(found -> describe(hints, found, verdict));
   }
 
   private static String describe(
@@ -274,21 +315,18 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
         + hints.complete(found.hint(), found.remedies(), verdict.lineage().toString());
   }
 
-  private static Optional<Assessment> problem(BackupHints hints, ClusterMetrics state) {
-    return state
-        .problem()
-        .map(
-            text ->
-                state
-                    .verdict()
-                    .filter(verdict -> verdict.problem().isPresent())
-                    .map(verdict -> restorable(hints, verdict))
-                    .orElse(Assessment.no("NotChecked", text)));
+  private static Optional<Assessment> problem(
+      BackupHints hints, ClusterMetrics state, Optional<BackupVerdict> verdict) {
+    return verdict
+        .map(known -> restorable(hints, known))
+        .filter(restorable -> !restorable.holds())
+        .or(() -> state.problem().map(text -> Assessment.no("NotChecked", text)));
   }
 
-  /** Has no revision or time in it, so that the condition changes only with the findings. */
+  /** Ignores ages, since a backup that has stopped can still be restored. */
   private static Assessment restorable(BackupHints hints, BackupVerdict verdict) {
     return verdict.findings().stream()
+        .filter(found -> !found.kind().isAboutAge())
         .findFirst()
         .map(
             found -> {
@@ -302,13 +340,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
         .orElse(Assessment.yes("Intact", "no object is known to be damaged or missing"));
   }
 
-  private Assessment freshness(BackupResource resource, RunningBackup backup, Instant durableAt) {
-    if (durableAt
-        .plus(backup.settings().flush().interval())
-        .plus(PATIENCE)
-        .isAfter(Instant.now())) {
-      return Assessment.yes("Writing", "storing every change");
-    }
+  private Assessment late(BackupResource resource, BackupVerdict.Finding delay, Instant durableAt) {
     String cause =
         operator
             .references(resource)
@@ -318,7 +350,8 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
             .map(Condition::getMessage)
             .orElse("a base is in progress, or the repository is slow or not responding");
     return Assessment.no(
-        "Behind", "nothing has been stored since " + ResourceStatus.time(durableAt) + ": " + cause);
+        delay.kind().isProblem() ? "Stopped" : EtcdBackupStatus.BEHIND,
+        "nothing has been stored since " + ResourceStatus.time(durableAt) + ": " + cause);
   }
 
   private static Assessment tasks(ClusterMetrics state) {

@@ -1,5 +1,6 @@
 package io.lodestone.operator.backup;
 
+import io.lodestone.api.Consent;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.backup.config.ScheduledTask;
@@ -10,12 +11,11 @@ import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.maintenance.AcceptFindings;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +56,10 @@ final class BackupRequests {
     }
   }
 
+  static boolean accepts(EtcdBackupSpec.Request request) {
+    return request.action().equals(ACCEPT);
+  }
+
   private boolean tryStart(
       BackupResource resource, EtcdBackupSpec.Request request, RepositorySettings repository) {
     if (!request.action().equals(ACCEPT) && !request.action().equals(UNMARK)) {
@@ -75,15 +79,17 @@ final class BackupRequests {
   }
 
   private static Lineage carryOut(RepositorySettings settings, EtcdBackupSpec.Request request)
-      throws IOException {
+      throws IOException, InterruptedException {
     try (ObjectStore store = settings.open()) {
       Repository repository = Repository.open(store, settings.cipher());
       Lineage lineage = repository.resolver(Clock.systemUTC()).naming(request.lineage()).current();
       if (request.action().equals(UNMARK)) {
         repository.unmark(lineage, request.revision().orElseThrow());
       } else {
-        repository.accept(lineage);
-        List<Lineage> unused = repository.successions().recordChoice(lineage, Instant.now());
+        new AcceptFindings(
+                repository, lineage, Optional.empty(), Optional.empty(), Clock.systemUTC())
+            .run(Consent.NONE)
+            .requireComplete();
       }
       return lineage;
     }

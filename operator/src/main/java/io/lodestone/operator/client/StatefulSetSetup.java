@@ -32,7 +32,7 @@ public final class StatefulSetSetup {
 
   private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(30);
   private static final Set<String> UNDER_WAY =
-      Set.of("Starting", "Standby", "Writing", "NoBase", "Behind");
+      Set.of("Starting", "Standby", "Writing", "NoBase", "Behind", "Stopped");
 
   private static final Set<String> RETRIED = Set.of("Failing", Assessment.RETRYING);
 

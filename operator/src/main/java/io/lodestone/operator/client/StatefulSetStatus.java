@@ -6,7 +6,6 @@ import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.repair.RemovedRepair;
-import io.lodestone.repository.DrillProof;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -42,7 +41,11 @@ public record StatefulSetStatus(
     EtcdBackupStatus status = backup.getStatus();
     Set<String> problems = new LinkedHashSet<>();
     Set<String> warnings = new LinkedHashSet<>(status.warnings);
-    if (!Conditions.isReady(backup)) {
+    boolean delayed = Conditions.reason(backup).equals(EtcdBackupStatus.BEHIND);
+    if (delayed) {
+      warnings.add(Conditions.message(backup));
+    }
+    if (!Conditions.isReady(backup) && !delayed) {
       problems.add(Conditions.message(backup));
     } else if (!isWithin(status.observedTime, OUTDATED, now)) {
       problems.add(
@@ -54,10 +57,7 @@ public record StatefulSetStatus(
               || unmet.getReason().equals(RemovedRepair.REASON);
       (serious ? problems : warnings).add(unmet.getMessage());
     }
-    if (!isWithin(status.lastProof.map(EtcdBackupStatus.Point::time), DrillProof.MAX_AGE, now)) {
-      warnings.add(
-          "no drill has proved it in the last week; check schedules.drill of the EtcdBackup");
-    }
+
     cluster
         .filter(one -> !Conditions.isReady(one))
         .map(Conditions::message)

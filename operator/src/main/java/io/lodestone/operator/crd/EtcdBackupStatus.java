@@ -17,6 +17,9 @@ public final class EtcdBackupStatus extends ResourceStatus {
   public static final String TASKS = "TasksSucceeded";
   public static final String RESTORABLE = "Restorable";
 
+  /** The reason of Ready for a delay that the verdict only warns of. */
+  public static final String BEHIND = "Behind";
+
   @JsonPropertyDescription("When the writer last reported, which it does every ten seconds.")
   public Optional<String> observedTime = Optional.empty();
 

@@ -1,20 +1,24 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.api.Outcome;
 import io.lodestone.cli.option.CompressionOption;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
-import io.lodestone.repository.CompactionLevels;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.CompactionReport;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.maintenance.CompactBackup;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code backup compact}, which merges the entries of a backup log, so that the
@@ -31,6 +35,10 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup compact --repository file:/backups/prod   # from cron")
 public final class BackupCompactCommand implements Callable<Ending> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final CompressionOption compression = new CompressionOption();
@@ -41,14 +49,21 @@ public final class BackupCompactCommand implements Callable<Ending> {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
       WriterSettings settings = compression.applyTo(WriterSettings.DEFAULT);
-      CompactionReport done = opened.compact(chosen, CompactionLevels.DEFAULT, settings);
-      output.print(
-          new Report()
-              .fact("lineage", chosen)
-              .fact("entriesMerged", done.merged())
-              .fact("entriesWritten", done.written())
-              .fact("objectsDeleted", done.deleted()));
-      return Ending.COMPLETE;
+      return Runner.of(command)
+          .run(
+              new CompactBackup(opened, chosen, settings),
+              (plan, outcome) -> print(chosen, outcome));
     }
+  }
+
+  private void print(Lineage chosen, Outcome<CompactionReport> outcome) {
+    CompactionReport done = outcome.result();
+    output.print(
+        new Report()
+            .fact("lineage", chosen)
+            .fact("entriesMerged", done.merged())
+            .fact("entriesWritten", done.written())
+            .fact("objectsDeleted", done.deleted())
+            .shortfalls(outcome.shortfalls()));
   }
 }

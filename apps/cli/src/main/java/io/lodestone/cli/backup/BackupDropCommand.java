@@ -1,15 +1,17 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.api.Outcome;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
-import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.cli.process.Program;
+import io.lodestone.cli.run.Presenter;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
-import io.lodestone.repository.SeenEntry;
-import io.lodestone.repository.state.SeenEntries;
+import io.lodestone.repository.maintenance.DropLineage;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
@@ -49,24 +51,35 @@ public final class BackupDropCommand implements Callable<Ending> {
   private boolean confirmed;
 
   @Override
-  public Ending call() throws IOException {
+  public Ending call() throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     try (Repository opened = repository.open()) {
       Lineage chosen = opened.resolver(clock).naming(Optional.of(lineage)).current();
-      opened.requireDroppable(chosen, clock);
-      Report report = describe(opened.describe(chosen));
-      if (confirmed) {
-        report.fact("objectsDeleted", opened.drop(chosen, clock));
-        forget(opened, chosen);
-      }
-      output.print(report.fact("dropped", confirmed));
-      if (!confirmed) {
-        command
-            .commandLine()
-            .getErr()
-            .println("hint:  nothing was deleted; add --yes to delete this lineage");
-      }
-      return Ending.COMPLETE;
+      return Runner.of(command)
+          .dryRun(!confirmed)
+          .run(
+              new DropLineage(opened, chosen, Program.of(command).seenEntries(), clock),
+              new Display());
+    }
+  }
+
+  private final class Display implements Presenter<DropLineage.Planned, Long> {
+    @Override
+    public void printDryRun(DropLineage.Planned plan) {
+      output.print(describe(plan.contents()).fact("dropped", false));
+      command
+          .commandLine()
+          .getErr()
+          .println("hint:  nothing was deleted; add --yes to delete this lineage");
+    }
+
+    @Override
+    public void printOutcome(DropLineage.Planned plan, Outcome<Long> outcome) {
+      output.print(
+          describe(plan.contents())
+              .fact("objectsDeleted", outcome.result())
+              .fact("dropped", outcome.isComplete())
+              .shortfalls(outcome.shortfalls()));
     }
   }
 
@@ -75,15 +88,5 @@ public final class BackupDropCommand implements Callable<Ending> {
     report.fact("objects", dropped.objects()).fact("size", new Report.Size(dropped.storedBytes()));
     dropped.ranges().forEach(range -> BackupDescribeCommand.addRestorable(report, range));
     return report;
-  }
-
-  /** The loss of a lineage that a person has dropped is no rollback. */
-  private void forget(Repository opened, Lineage dropped) throws IOException {
-    SeenEntries memory = SeenEntries.here();
-    Optional<SeenEntry> seen =
-        memory.find(opened.location(), repository.cluster().flatMap(ConfiguredCluster::name));
-    if (seen.isPresent() && seen.get().lineage().equals(dropped)) {
-      memory.forget(seen.get());
-    }
   }
 }

@@ -1,27 +1,28 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.api.Outcome;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Presenter;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.ExpiryReport;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.PredecessorRetention;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.maintenance.ExpireBackup;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code backup expire}, which deletes the backups that the retention policy no longer
@@ -45,6 +46,10 @@ import picocli.CommandLine.Option;
       "  lodestone backup expire --repository file:/backups/prod --keep '7 bases, weekly for a year'"
     })
 public final class BackupExpireCommand implements Callable<Ending> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -70,57 +75,42 @@ public final class BackupExpireCommand implements Callable<Ending> {
   private boolean predecessors;
 
   @Override
-  public Ending call() throws IOException {
+  public Ending call() throws IOException, InterruptedException {
     try (Repository opened = repository.open()) {
-      Lineage current = lineage.choose(opened);
-      if (dryRun) {
-        Report planned = report(opened.planExpiry(current, keep, Clock.systemUTC().instant()));
-        List<ExpiryReport> unused = thinPredecessors(opened, current, planned);
-        output.print(planned);
-        return Ending.COMPLETE;
-      }
-      ExpiryReport done = opened.expire(current, keep, Clock.systemUTC());
-      Report report = report(done.plan());
-      add(
-          report,
-          Stream.concat(Stream.of(done), thinPredecessors(opened, current, report).stream())
-              .toList());
-      output.print(report);
-      if (report.isTrue("complete")) {
-        return Ending.COMPLETE;
-      }
-      return opened.verdict(done.plan().lineage()).damage().isEmpty()
-          ? Ending.FAILED
-          : Ending.PROBLEM;
+      ExpireBackup expiry =
+          new ExpireBackup(opened, lineage.choose(opened), keep, predecessors, Clock.systemUTC());
+      return Runner.of(command).dryRun(dryRun).run(expiry, new Display());
     }
   }
 
-  /** Adds a row for each predecessor, and returns the expiries that were carried out. */
-  private List<ExpiryReport> thinPredecessors(Repository opened, Lineage current, Report report)
-      throws IOException {
-    if (!predecessors) {
-      return List.of();
+  private final class Display implements Presenter<ExpireBackup.Planned, List<ExpiryReport>> {
+    @Override
+    public void printDryRun(ExpireBackup.Planned plan) {
+      output.print(withPredecessors(report(plan.current()), plan));
     }
-    report.list("predecessors");
-    List<ExpiryReport> done = new ArrayList<>();
-    PredecessorRetention earlier = opened.predecessors(current);
-    for (PredecessorRetention.Predecessor one : earlier.list()) {
-      Optional<ExpiryPlan> plan = earlier.plan(one, keep, Clock.systemUTC().instant());
+
+    @Override
+    public void printOutcome(ExpireBackup.Planned plan, Outcome<List<ExpiryReport>> outcome) {
+      Report report = withPredecessors(report(outcome.result().get(0).plan()), plan);
+      add(report, outcome);
+      output.print(report.shortfalls(outcome.shortfalls()));
+    }
+  }
+
+  private Report withPredecessors(Report report, ExpireBackup.Planned plan) {
+    for (ExpireBackup.Earlier one : plan.earlier()) {
       report.row(
           "predecessors",
           "lineage",
-          one.lineage(),
+          one.predecessor().lineage(),
           "objectsToDelete",
-          plan.map(ExpiryPlan::objects).orElse(0L),
+          one.plan().map(ExpiryPlan::objects).orElse(0L),
           "bytesToDelete",
-          new Report.Size(plan.map(ExpiryPlan::bytes).orElse(0L)),
+          new Report.Size(one.plan().map(ExpiryPlan::bytes).orElse(0L)),
           "keptBecause",
-          one.keptBecause().orElse(""));
-      if (plan.isPresent() && !dryRun) {
-        done.add(opened.expire(plan.get()));
-      }
+          one.predecessor().keptBecause().orElse(""));
     }
-    return done;
+    return predecessors ? report.list("predecessors") : report;
   }
 
   private Report report(ExpiryPlan plan) {
@@ -165,9 +155,10 @@ public final class BackupExpireCommand implements Callable<Ending> {
     return report;
   }
 
-  private static void add(Report report, List<ExpiryReport> done) {
+  private static void add(Report report, Outcome<List<ExpiryReport>> outcome) {
+    List<ExpiryReport> done = outcome.result();
     report.fact("objectsDeleted", done.stream().mapToLong(ExpiryReport::objects).sum());
-    report.fact("complete", done.stream().allMatch(one -> one.refused().isEmpty())).list("refused");
+    report.fact("complete", outcome.isComplete()).list("refused");
     done.stream()
         .flatMap(one -> one.refused().stream())
         .forEach(

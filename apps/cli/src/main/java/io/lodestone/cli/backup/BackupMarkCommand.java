@@ -1,11 +1,14 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.api.Operation;
+import io.lodestone.api.Target;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.BackupCatchUp;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
@@ -19,7 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code backup mark}, which keeps one revision of a backup, whatever the retention
@@ -35,6 +40,10 @@ import picocli.CommandLine.Option;
       "  lodestone backup mark --repository file:/backups/prod --at 2026-11-01T12:00:00Z"
     })
 public final class BackupMarkCommand implements Callable<Ending> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -58,13 +67,20 @@ public final class BackupMarkCommand implements Callable<Ending> {
       RepositorySource kept = lineage.in(opened).toRead(point.target());
       Lineage chosen = kept.lineage();
       long revision = kept.until().orElseThrow();
-      Mark mark = opened.mark(chosen, revision, Clock.systemUTC());
-      output.print(
-          new Report()
-              .fact("lineage", chosen)
-              .fact("markedRevision", mark.revision())
-              .fact("markedAt", mark.markedAt()));
-      return Ending.COMPLETE;
+      return Runner.of(command)
+          .run(
+              Operation.atomic(
+                  new Target.Backup(opened.location()),
+                  () -> opened.mark(chosen, revision, Clock.systemUTC())),
+              (plan, outcome) -> print(chosen, outcome.result()));
     }
+  }
+
+  private void print(Lineage chosen, Mark mark) {
+    output.print(
+        new Report()
+            .fact("lineage", chosen)
+            .fact("markedRevision", mark.revision())
+            .fact("markedAt", mark.markedAt()));
   }
 }

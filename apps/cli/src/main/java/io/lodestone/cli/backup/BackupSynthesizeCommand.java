@@ -1,23 +1,29 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.api.Outcome;
 import io.lodestone.cli.option.CompressionOption;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.maintenance.SynthesizeBase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code backup synthesize}, which makes a new base (a full snapshot) out of the newest
@@ -37,6 +43,10 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup synthesize --repository file:/backups/prod")
 public final class BackupSynthesizeCommand implements Callable<Ending> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final CompressionOption compression = new CompressionOption();
@@ -55,21 +65,25 @@ public final class BackupSynthesizeCommand implements Callable<Ending> {
       Lineage chosen = lineage.choose(opened);
       Path spool = spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
       WriterSettings settings = compression.applyTo(WriterSettings.DEFAULT);
-      boolean made = opened.synthesizeBase(chosen, holder(), settings, spool);
-      Report report = new Report().fact("lineage", chosen).fact("made", made);
-      opened.describe().lineages().stream()
-          .filter(described -> described.lineage().equals(chosen))
-          .flatMap(described -> described.bases().stream())
-          .reduce((older, newer) -> newer)
-          .ifPresent(
-              base ->
-                  report
-                      .fact("newestBase", base.revision())
-                      .fact("compactRevision", base.compactRevision())
-                      .fact("size", new Report.Size(base.storedBytes())));
-      output.print(report);
-      return Ending.COMPLETE;
+      return Runner.of(command)
+          .run(
+              new SynthesizeBase(opened, chosen, holder(), settings, spool),
+              (plan, outcome) -> print(opened.describe(chosen), outcome));
     }
+  }
+
+  private void print(LineageDescription described, Outcome<Boolean> outcome) {
+    Report report =
+        new Report().fact("lineage", described.lineage()).fact("made", outcome.result());
+    described.bases().stream()
+        .reduce((older, newer) -> newer)
+        .ifPresent(
+            base ->
+                report
+                    .fact("newestBase", base.revision())
+                    .fact("compactRevision", base.compactRevision())
+                    .fact("size", new Report.Size(base.storedBytes())));
+    output.print(report.shortfalls(outcome.shortfalls()));
   }
 
   /**

@@ -1,17 +1,22 @@
 package io.lodestone.cli.backup;
 
+import io.lodestone.api.Operation;
+import io.lodestone.api.Target;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code backup unmark}, which removes the mark of a revision. The retention policy then
@@ -25,6 +30,10 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup unmark --repository file:/backups/prod 48213")
 public final class BackupUnmarkCommand implements Callable<Ending> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
   @Mixin private final RepositoryOption repository = new RepositoryOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -33,12 +42,18 @@ public final class BackupUnmarkCommand implements Callable<Ending> {
   private long revision;
 
   @Override
-  public Ending call() throws IOException {
+  public Ending call() throws IOException, InterruptedException {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
-      opened.unmark(chosen, revision);
-      output.print(new Report().fact("lineage", chosen).fact("unmarkedRevision", revision));
-      return Ending.COMPLETE;
+      return Runner.of(command)
+          .run(
+              Operation.atomic(new Target.Backup(opened.location()), () -> unmark(opened, chosen)),
+              (plan, outcome) -> output.print(outcome.result()));
     }
+  }
+
+  private Report unmark(Repository opened, Lineage chosen) throws IOException {
+    opened.unmark(chosen, revision);
+    return new Report().fact("lineage", chosen).fact("unmarkedRevision", revision);
   }
 }

@@ -15,6 +15,7 @@ final class ReclaimRemedies {
       case NAME_ENDPOINTS -> "--endpoints";
       case FIND_LARGE_KEYS -> "lodestone inspect keys";
       case BACK_UP -> "lodestone backup run; --ignore-backup compacts anyway";
+      case NAME_BACKUP -> "--repository; --ignore-backup compacts anyway";
       case NAME_QUOTA -> "--quota-bytes";
       case KEEP_LESS -> "--keep-revisions 0";
     };

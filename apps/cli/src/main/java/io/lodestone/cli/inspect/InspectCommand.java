@@ -3,6 +3,7 @@ package io.lodestone.cli.inspect;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
@@ -30,8 +31,10 @@ import io.lodestone.inspect.LiveWriteInspection;
 import io.lodestone.inspect.ProxyTrafficInspection;
 import io.lodestone.inspect.RepositoryInspections;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.VerdictLimits;
 import io.lodestone.restore.access.RepositoryRequest;
 import io.lodestone.restore.access.ResolvedRepository;
+import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -110,16 +113,15 @@ public final class InspectCommand implements Callable<Ending>, AccessOptions {
   @Option(
       names = "--max-backup-age",
       paramLabel = "TIME",
-      defaultValue = "5m",
-      description = "maximum age of the newest restorable point; default: 5m")
-  private Duration maxBackupAge = Duration.ofMinutes(5);
+      description =
+          "maximum age of the newest restorable point; default: the cluster's notify.after, else 5m")
+  private Optional<Duration> maxBackupAge = Optional.empty();
 
   @Option(
       names = "--max-proof-age",
       paramLabel = "TIME",
-      defaultValue = "168h",
       description = "maximum age of the last drill; default: 168h (a week)")
-  private Duration maxProofAge = Duration.ofDays(7);
+  private Optional<Duration> maxProofAge = Optional.empty();
 
   @Option(
       names = "--revisions",
@@ -271,11 +273,26 @@ public final class InspectCommand implements Callable<Ending>, AccessOptions {
     }
     try (Repository opened =
         Repository.open(repository().orElseThrow().openStore(), keyset.cipher())) {
-      new RepositoryInspections(names, maxBackupAge, maxProofAge, revisions, work)
+      Optional<AgentSettings.Cluster> saved = repository().orElseThrow().saved();
+      new RepositoryInspections(
+              names,
+              limits(saved),
+              Program.of(command).seenEntries(),
+              saved.map(AgentSettings.Cluster::name),
+              revisions,
+              work)
           .run(opened, connection, findings);
     } catch (LodestoneException | IOException e) {
       findings.add(names.get(0), InspectionFinding.unseen("repository", e));
     }
+  }
+
+  private VerdictLimits limits(Optional<AgentSettings.Cluster> saved) {
+    VerdictLimits usual = saved.map(ClusterValues::limits).orElse(VerdictLimits.DEFAULT);
+    return new VerdictLimits(
+        maxBackupAge.orElse(usual.usualDelay()),
+        maxBackupAge.orElse(usual.longestDelay()),
+        maxProofAge.orElse(usual.drillAge()));
   }
 
   private Optional<ResolvedRepository> repository() {

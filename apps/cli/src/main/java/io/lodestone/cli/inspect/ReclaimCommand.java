@@ -1,16 +1,23 @@
 package io.lodestone.cli.inspect;
 
-import io.lodestone.api.LodestoneException;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
+import io.lodestone.api.Outcome;
+import io.lodestone.backup.config.ClusterValues;
+import io.lodestone.backup.status.SavedBackups;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
-import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.run.Presenter;
+import io.lodestone.cli.run.Runner;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.inspect.space.MemberSpace;
 import io.lodestone.inspect.space.Reclaim;
 import io.lodestone.inspect.space.ReclaimPlan;
@@ -18,11 +25,8 @@ import io.lodestone.inspect.space.ReclaimResult;
 import io.lodestone.repository.Repository;
 import io.lodestone.restore.access.RepositoryRequest;
 import io.lodestone.restore.access.ResolvedRepository;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +44,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Frees space in a cluster: compacts, defragments, and disarms the NOSPACE alarm.",
-      "Shows its plan and asks first. Never compacts past the backup in --repository,"
+      "Shows its plan and asks first. Never compacts past the backup in --repository or in the settings,"
           + " and never deletes current keys.",
       "Members pause one at a time, and the leader transfers leadership before its turn."
     },
@@ -111,27 +115,62 @@ public final class ReclaimCommand implements Callable<Ending>, AccessOptions {
   @Override
   public Ending call() throws IOException, InterruptedException {
     checkUsage();
-    Reclaim reclaim = Reclaim.of(cluster.toClientOptions());
+    ClientOptions options = cluster.toClientOptions();
+    Reclaim reclaim = Reclaim.of(options).reportingTo(this::say);
     reclaim = keepRevisions.map(reclaim::keepingRevisions).orElse(reclaim);
     reclaim = revision.map(reclaim::compactingAt).orElse(reclaim);
     reclaim = quotaBytes.map(reclaim::withFallbackQuota).orElse(reclaim);
-    ReclaimPlan plan = plan(reclaim);
-    if (above.isPresent() && !plan.isAbove(above.get())) {
-      say("Nothing to do: every member is below " + above.get() + " % of its quota.");
-      output.print(report(plan, Optional.empty()));
-      return Ending.COMPLETE;
+    reclaim = above.map(reclaim::onlyAbove).orElse(reclaim);
+    if (ignoreBackup) {
+      return run(reclaim.ignoringBackup(), Consent.to(Harm.Kind.BACKUP_GAP));
     }
-    plan.steps().forEach(this::say);
-    plan.warnings().forEach(warning -> say("warning: " + warning));
-    if (dryRun) {
-      output.print(report(plan, Optional.empty()));
-      return Ending.COMPLETE;
+    Optional<ResolvedRepository> backup = Program.of(command).access().repository();
+    if (backup.isEmpty()) {
+      try (SavedBackups saved = new SavedBackups()) {
+        return run(
+            saved.protect(reclaim, options, Program.of(command).settingsLocation()), Consent.NONE);
+      }
     }
-    confirm();
-    ReclaimResult result = reclaim.run(plan, this::say);
-    say(result.summary());
-    output.print(report(plan, Optional.of(result)));
-    return Ending.COMPLETE;
+    Optional<ByteString> prefix = backup.get().saved().flatMap(ClusterValues::prefix);
+    try (Repository opened = Repository.open(backup.get().openStore(), keyset.cipher())) {
+      return run(
+          prefix.isPresent()
+              ? reclaim.backedUpIn(opened, prefix.get())
+              : reclaim.backedUpIn(opened),
+          Consent.NONE);
+    }
+  }
+
+  private Ending run(Reclaim reclaim, Consent consent) throws IOException, InterruptedException {
+    return Runner.of(command)
+        .accepting(consent)
+        .dryRun(dryRun)
+        .confirmed(confirmed)
+        .run(reclaim, new Display());
+  }
+
+  private final class Display implements Presenter<ReclaimPlan, ReclaimResult> {
+    @Override
+    public void showPlan(ReclaimPlan plan) {
+      if (plan.needed()) {
+        plan.steps().forEach(ReclaimCommand.this::say);
+        plan.warnings().forEach(warning -> say("warning: " + warning));
+      } else {
+        say("Nothing to do: every member is below " + above.orElseThrow() + " % of its quota.");
+      }
+    }
+
+    @Override
+    public void printDryRun(ReclaimPlan plan) {
+      output.print(report(plan, Optional.empty()));
+    }
+
+    @Override
+    public void printOutcome(ReclaimPlan plan, Outcome<ReclaimResult> outcome) {
+      Optional<ReclaimResult> result = Optional.of(outcome.result()).filter(any -> plan.needed());
+      result.map(ReclaimResult::summary).ifPresent(ReclaimCommand.this::say);
+      output.print(report(plan, result).shortfalls(outcome.shortfalls()));
+    }
   }
 
   private void checkUsage() {
@@ -145,33 +184,6 @@ public final class ReclaimCommand implements Callable<Ending>, AccessOptions {
     if (above.filter(percent -> percent < 1 || percent > 100).isPresent()) {
       throw new ParameterException(command.commandLine(), "--above takes a number from 1 to 100");
     }
-  }
-
-  private ReclaimPlan plan(Reclaim reclaim) throws IOException, InterruptedException {
-    Optional<ResolvedRepository> backup = Program.of(command).access().repository();
-    if (backup.isEmpty() || ignoreBackup) {
-      return reclaim.plan();
-    }
-    try (Repository opened = Repository.open(backup.get().openStore(), keyset.cipher())) {
-      return reclaim.backedUpIn(opened).plan();
-    }
-  }
-
-  private void confirm() throws IOException {
-    if (confirmed) {
-      return;
-    }
-    if (ProgressDisplay.isShown()) {
-      err().print("Go on? [y/N] ");
-      err().flush();
-      String answer =
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-      if (answer != null && answer.strip().matches("(?i)y(es)?")) {
-        return;
-      }
-    }
-    throw new LodestoneException(
-        "nothing was changed, because the plan was not confirmed", "answer yes, or pass --yes");
   }
 
   private Report report(ReclaimPlan plan, Optional<ReclaimResult> result) {
@@ -202,7 +214,7 @@ public final class ReclaimCommand implements Callable<Ending>, AccessOptions {
       report.list("warnings");
       plan.warnings().forEach(warning -> report.row("warnings", "text", warning));
     }
-    return report;
+    return report.harms(plan.harms());
   }
 
   private void say(String line) {

@@ -1,7 +1,10 @@
 package io.lodestone.cli.process;
 
+import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.SettingsLocation;
+import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -19,6 +22,11 @@ public interface Program {
 
   /** Returns where the settings of this machine's clusters are looked for. */
   SettingsLocation settingsLocation();
+
+  /** Returns what the agents of this machine have seen stored. */
+  default SeenEntries seenEntries() throws IOException {
+    return SeenEntries.on(Path.of("/"), settingsLocation().environment());
+  }
 
   /** Returns what completes the options of the running command. */
   AccessResolver access();

@@ -93,7 +93,7 @@ public final class StatusCommand implements Callable<Ending> {
       try {
         display.add(
             name,
-            BackupStatus.of(cluster, environment, clock),
+            BackupStatus.of(cluster, environment, Program.of(command).seenEntries(), clock),
             () -> thinning(cluster),
             clock.instant());
       } catch (ForeignBackupException e) {

@@ -64,6 +64,10 @@ final class StatusDisplay {
     addRemarks(json, "problem", status.problems());
     addRemarks(json, "warning", status.warnings());
     addCoverage(json, new CoverageDisplay(status.coverage(), now), "  ");
+    json.put("encrypted", status.encrypted());
+    if (!status.encrypted()) {
+      lines.add("  not encrypted: whoever can read the repository can read every key and value");
+    }
     addRecovery(json, status.recovery());
     status.rehearsal().ifPresent(rehearsal -> addRehearsal(json, rehearsal, now));
     status.requests().ifPresent(requests -> addRequests(json, requests));
@@ -219,7 +223,7 @@ final class StatusDisplay {
   }
 
   private static String describeProof(BackupStatus status, Instant now) {
-    if (!status.awaitsFirstDrill(now)) {
+    if (!status.awaitsFirstDrill()) {
       return describe(status.verdict().proved(), now);
     }
     return "It is new, and awaits its first test restore"

@@ -114,7 +114,7 @@ final class InspectCommandTest {
           .anyMatch(line -> line.startsWith("FINE prefix hot/: 4 writes"));
       assertThat(seen(all.json(), "backup"))
           .anyMatch(line -> line.startsWith("FINE") && line.contains("complete up to revision 8"))
-          .anyMatch(line -> line.startsWith("WARNING") && line.contains("never proved"));
+          .anyMatch(line -> line.startsWith("WARNING") && line.contains("no drill has proved"));
 
       assertThat(seen(all.json(), "keys"))
           .contains("FINE prefix hot/: 1 key, " + ("hot/key".length() + "value3".length()) + " B")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
@@ -14,11 +15,15 @@ import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.inspect.space.Reclaim;
+import io.lodestone.inspect.space.ReclaimPlan;
+import io.lodestone.restore.access.SettingsLocation;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.server.EmbeddedCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +135,53 @@ final class ReclaimCommandTest {
       etcd.etcdctl("del", "--prefix", "key");
       reclaim(endpoint, "--yes").succeeded();
       put(endpoint, "key");
+    }
+  }
+
+  @Test
+  void waitsForBackupOfSettingsAndRefusesIfItCannotBeRead() throws Exception {
+    Path repository = folder.resolve("repository");
+    Path settings = folder.resolve("agent.yaml");
+    SettingsLocation machine = new SettingsLocation(Map.of(), folder);
+    try (EtcdCluster etcd = EtcdCluster.of(ETCD, folder.resolve("etcd")).start()) {
+      String endpoint = etcd.endpoints().get(0);
+      put(endpoint, "key");
+      Backup.of(endpoint, "file:" + repository).untilCaughtUp().run();
+      IntStream.range(0, 3).forEach(i -> put(endpoint, "key"));
+      String[] reclaim =
+          Cli.words("reclaim -o json --yes --keep-revisions 0 --endpoints " + endpoint);
+
+      Files.writeString(settings, "clusters: [");
+      assertThat(Cli.run(machine, reclaim).err())
+          .contains("nothing was changed", "--ignore-backup");
+
+      Files.writeString(
+          settings,
+          "clusters: {prod: {source: {endpoints: '%s'}, repository: '%s'}}"
+              .formatted(endpoint, repository));
+      Path away = Files.move(repository, folder.resolve("away"));
+      assertThat(Cli.run(machine, reclaim).exitCode()).isEqualTo(ExitCodes.FAILED);
+
+      Files.move(away, repository);
+      assertThat(Cli.run(machine, reclaim).succeeded().json().path("compactAt").asLong())
+          .isEqualTo(2);
+      assertThat(etcd.etcdctl("get", "key", "--rev=2", "--keys-only")).contains("key");
+
+      JsonNode ignored =
+          reclaim(endpoint, "--yes --keep-revisions 0 --ignore-backup").succeeded().json();
+      assertThat(ignored.at("/harms/0/kind").asText()).isEqualTo("backup-gap");
+    }
+  }
+
+  @Test
+  void refusesPlanOfAnotherCluster() throws Exception {
+    try (EtcdCluster planned = EtcdCluster.of(ETCD, folder.resolve("planned")).start();
+        EtcdCluster other = EtcdCluster.of(ETCD, folder.resolve("other")).start()) {
+      ReclaimPlan plan = Reclaim.of(ClientOptions.of(planned.endpoints().get(0))).plan();
+      Reclaim moved = Reclaim.of(ClientOptions.of(other.endpoints().get(0)));
+
+      assertThatThrownBy(() -> moved.run(plan, Consent.NONE))
+          .hasMessageContaining("the plan is for " + plan.cluster());
     }
   }
 

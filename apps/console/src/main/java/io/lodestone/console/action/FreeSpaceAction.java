@@ -88,7 +88,6 @@ record FreeSpaceAction(Cluster cluster, long revision) implements Action {
 
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
-    Reclaim reclaim = reclaim();
-    return reclaim.run(reclaim.plan(), runner::progress).summary();
+    return runner.run(reclaim().reportingTo(runner::progress)).summary();
   }
 }

@@ -9,6 +9,7 @@ import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.VerdictLimits;
 import io.lodestone.restore.archive.SnapshotArchive;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,14 +52,23 @@ public record ClusterConfig(
       Optional<RetentionPolicy> keep,
       UnaryOperator<SnapshotArchive> archives,
       Optional<String> clusterName,
-      Optional<Path> etcdBinary) {
+      Optional<Path> etcdBinary,
+      VerdictLimits limits) {
     public BackupConfig(
         RepositorySettings repository,
         Optional<String> keyset,
         Optional<ByteString> prefix,
         Optional<RetentionPolicy> keep,
         UnaryOperator<SnapshotArchive> archives) {
-      this(repository, keyset, prefix, keep, archives, Optional.empty(), Optional.empty());
+      this(
+          repository,
+          keyset,
+          prefix,
+          keep,
+          archives,
+          Optional.empty(),
+          Optional.empty(),
+          VerdictLimits.DEFAULT);
     }
 
     public BackupConfig(

@@ -3,6 +3,7 @@ package io.lodestone.console.config;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.console.config.ClusterConfig.BackupConfig;
@@ -128,7 +129,8 @@ public final class ConsoleConfigFile {
         settings.keep(),
         UnaryOperator.identity(),
         Optional.of(settings.name()),
-        settings.etcdBinary());
+        settings.etcdBinary(),
+        ClusterValues.limits(settings));
   }
 
   private ClusterConfig cluster(

@@ -11,6 +11,7 @@ import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
 import io.lodestone.inspect.InspectionHistory;
 import io.lodestone.repository.BackupAudit;
+import io.lodestone.repository.BackupJudge;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
@@ -18,6 +19,8 @@ import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.archive.NotARepositoryException;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
@@ -35,8 +38,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Polls the repository of one cluster. A poll reads the end of the log. Every {@value
  * #POLLS_PER_VERDICT}rd also reads the verdict, and every {@value #POLLS_PER_REFRESH}th the
- * restorable ranges, the proof and the last inspection. {@link #poll} is confined to one thread at
- * a time; the rest is thread-safe.
+ * restorable ranges, the proof and the last inspection, and tries the keys. {@link #poll} is
+ * confined to one thread at a time; the rest is thread-safe.
  */
 final class BackupPoller {
   private static final int POLLS_PER_VERDICT = 3;
@@ -59,6 +62,8 @@ final class BackupPoller {
 
   /** The audits that the console runs itself, of the present lineage only. */
   private Map<Lineage, BackupAudit> audit = Map.of();
+
+  private Optional<BackupJudge> judge = Optional.empty();
 
   /** The last time at which the cluster was seen with no revision that the backup lacks. */
   private Instant lastComplete = Instant.EPOCH;
@@ -183,9 +188,13 @@ final class BackupPoller {
       return BackupHealth.empty(
           members.members().isEmpty() ? Optional.empty() : Optional.of(clock.instant()));
     }
+    if (refresh || mayBeRolledBack(tail.get())) {
+      judge = Optional.of(readJudge(lineage.get()));
+    }
+    Instant asked = clock.instant();
     BackupVerdict verdict =
         refresh || verdictIsDue
-            ? verdict(opened, lineage.get(), tail.get())
+            ? judge.orElseThrow().judge(audited(opened, lineage.get(), tail.get()), asked)
             : health.verdict().orElseThrow();
     boolean sameDamage =
         health.verdict().map(BackupVerdict::damage).equals(Optional.of(verdict.damage()));
@@ -202,16 +211,29 @@ final class BackupPoller {
         (refresh ? opened.lastProof(lineage.get()) : health.proof())
             .filter(proof -> verdict.proved().isPresent()),
         Optional.of(verdict),
-        refresh
+        refresh && !verdict.has(BackupVerdict.Kind.UNREADABLE)
             ? new InspectionHistory(opened).newest(lineage.get(), 1).stream().findFirst()
             : health.inspection(),
         Optional.empty());
   }
 
+  private boolean mayBeRolledBack(LogTail tail) {
+    return health.tail().filter(before -> before.at().isAfter(tail.at())).isPresent()
+        || health.verdict().filter(last -> last.has(BackupVerdict.Kind.ROLLED_BACK)).isPresent();
+  }
+
+  /** Reads what the verdict on a lineage needs besides an audit. */
+  BackupJudge readJudge(Lineage lineage) throws IOException {
+    Repository opened = repository.orElseThrow();
+    Optional<SeenEntry> seen =
+        SeenEntries.here().find(opened.location(), config.clusterName(), lineage);
+    return BackupJudge.read(opened, lineage, seen, config.limits(), clock);
+  }
+
   /**
    * The verdict that an agent keeps up to date. Without one, the console audits the backup itself.
    */
-  private BackupVerdict verdict(Repository opened, Lineage lineage, LogTail tail)
+  private BackupVerdict audited(Repository opened, Lineage lineage, LogTail tail)
       throws IOException {
     if (BackupHealth.activeWriter(tail.writer(), clock.instant()).isPresent()) {
       BackupVerdict recorded = opened.verdict(lineage);

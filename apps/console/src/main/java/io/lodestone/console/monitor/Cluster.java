@@ -9,12 +9,14 @@ import io.lodestone.console.config.ClusterConfig.BackupConfig;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -164,6 +166,14 @@ public final class Cluster {
   /** The shared repository. Fails at once if it has not answered the last poll. */
   public Repository repository() throws IOException {
     return backup.orElseThrow(this::notBackedUp).repository();
+  }
+
+  /** Audits a lineage now. One that has ended is neither late nor rolled back. */
+  public BackupVerdict backupVerdict(Lineage lineage) throws IOException {
+    Instant asked = clock().instant();
+    BackupVerdict audited = repository().audit(lineage, clock()).run();
+    boolean isCurrent = backupHealth().flatMap(BackupHealth::lineage).equals(Optional.of(lineage));
+    return isCurrent ? backup.orElseThrow().readJudge(lineage).judge(audited, asked) : audited;
   }
 
   /** Returns whether the backup is a snapshot file, in which nothing can be recorded. */

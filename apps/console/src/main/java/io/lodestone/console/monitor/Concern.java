@@ -3,19 +3,21 @@ package io.lodestone.console.monitor;
 import io.lodestone.api.KeyText;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.text.Formats;
+import io.lodestone.console.text.RemedyCommands;
 import io.lodestone.inspect.InspectionFinding.Verdict;
-import java.time.Duration;
-import java.time.Instant;
+import io.lodestone.repository.BackupVerdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Something about a cluster that needs attention. Immutable. */
-public record Concern(Kind kind, Verdict verdict, String text) {
+/**
+ * Something about a cluster that needs attention. Immutable.
+ *
+ * @param hint what to do about a finding of the backup's verdict
+ */
+public record Concern(Kind kind, Verdict verdict, String text, Optional<String> hint) {
   private static final double NEAR_QUOTA = 0.8;
-  private static final double FAR_BEHIND_SECONDS = 60;
-  private static final Duration OLD_PROOF = Duration.ofDays(8);
 
   /** The kinds of concerns, the most urgent first. */
   public enum Kind {
@@ -31,6 +33,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
     NEAR_QUOTA(Verdict.WARNING),
     BACKUP_RESTARTED(Verdict.WARNING),
     NO_AGENT(Verdict.WARNING),
+    BACKUP_DELAYED(Verdict.WARNING),
     REPLICA_DOWN(Verdict.WARNING),
     NOT_BACKED_UP(Verdict.WARNING),
     NOT_PROVED(Verdict.WARNING);
@@ -49,6 +52,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
             BACKUP_VERDICT,
             BACKUP_RESTARTED,
             BACKUP_BEHIND,
+            BACKUP_DELAYED,
             NO_AGENT,
             NOT_BACKED_UP,
             NOT_PROVED ->
@@ -61,7 +65,9 @@ public record Concern(Kind kind, Verdict verdict, String text) {
     }
 
     private Optional<Concern> when(boolean holds, String text) {
-      return holds ? Optional.of(new Concern(this, verdict, text)) : Optional.empty();
+      return holds
+          ? Optional.of(new Concern(this, verdict, text, Optional.empty()))
+          : Optional.empty();
     }
   }
 
@@ -128,31 +134,30 @@ public record Concern(Kind kind, Verdict verdict, String text) {
           Kind.BACKUP_FAILS.when(
               backup.polledAt().isPresent(), "no backup of this cluster was found"));
     }
+    // A user who may read only one prefix cannot run a drill.
     boolean drillable = cluster.config().rootPrefix().isEmpty();
-    Instant now = cluster.clock().instant();
-    double behind = backup.recoveryPointSeconds().orElse(0.0);
     Stream<Optional<Concern>> findings =
         backup.verdict().stream()
             .flatMap(verdict -> verdict.findings().stream())
-            .map(
-                found ->
-                    (found.kind().isProblem() ? Kind.BACKUP_VERDICT : Kind.BACKUP_RESTARTED)
-                        .when(true, KeyText.visible(found.text())));
+            .filter(found -> drillable || found.kind() != BackupVerdict.Kind.UNPROVED)
+            .map(found -> Optional.of(of(found)));
     return Stream.concat(
         findings,
-        Stream.of(
-            Kind.BACKUP_BEHIND.when(
-                behind > FAR_BEHIND_SECONDS,
-                "the backup is " + Formats.seconds(behind) + " behind"),
-            Kind.NO_AGENT.when(backup.writer().isEmpty(), "no backup agent is running"),
-            Kind.NOT_PROVED.when(
-                drillable
-                    && backup
-                        .proof()
-                        .filter(proof -> proof.provedAt().plus(OLD_PROOF).isAfter(now))
-                        .isEmpty(),
-                backup.proof().isEmpty()
-                    ? "no restore has been tested yet"
-                    : "the last restore drill was over a week ago")));
+        Stream.of(Kind.NO_AGENT.when(backup.writer().isEmpty(), "no backup agent is running")));
+  }
+
+  private static Concern of(BackupVerdict.Finding found) {
+    Kind kind =
+        switch (found.kind()) {
+          case STOPPED -> Kind.BACKUP_BEHIND;
+          case DELAYED -> Kind.BACKUP_DELAYED;
+          case UNPROVED -> Kind.NOT_PROVED;
+          default -> found.kind().isProblem() ? Kind.BACKUP_VERDICT : Kind.BACKUP_RESTARTED;
+        };
+    return new Concern(
+        kind,
+        kind.verdict,
+        KeyText.visible(found.text()),
+        Optional.of(KeyText.visible(RemedyCommands.hint(found))));
   }
 }

@@ -128,7 +128,7 @@ public record BackupsPage(
     Repository repository = cluster.repository();
     Instant now = cluster.clock().instant();
     LineageDescription described = repository.describe(lineage);
-    BackupVerdict verdict = repository.audit(lineage, cluster.clock()).run();
+    BackupVerdict verdict = cluster.backupVerdict(lineage);
     // Nothing expires while the newest point is damaged or missing.
     Optional<RetentionPolicy> keep =
         cluster

@@ -63,11 +63,14 @@ public record RestoreReadiness(
             .anyMatch(
                 concern ->
                     concern.kind() == Concern.Kind.NO_AGENT
-                        || concern.kind() == Concern.Kind.BACKUP_BEHIND);
+                        || concern.kind() == Concern.Kind.BACKUP_DELAYED);
     return of(backup.verdict().get(), Timeline.of(backup.restorable()), lags);
   }
 
   static RestoreReadiness of(BackupVerdict verdict, Optional<Timeline> points, boolean lags) {
+    if (verdict.has(BackupVerdict.Kind.UNREADABLE)) {
+      return without(Answer.NO, "The console's keys cannot read the backup.");
+    }
     if (points.isEmpty() || verdict.restorable().isEmpty()) {
       return without(Answer.NO, "No point in the backup can be restored.");
     }

@@ -2,7 +2,11 @@ package io.lodestone.inspect.space;
 
 import com.google.common.base.Preconditions;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Shortfall;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmResponse;
@@ -16,6 +20,8 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,37 +32,46 @@ import java.util.function.Consumer;
  *
  * <pre>{@code
  * Reclaim reclaim = Reclaim.of(ClientOptions.of("10.0.0.1:2379")).backedUpIn(repository);
- * ReclaimPlan plan = reclaim.plan();
- * ReclaimResult result = reclaim.run(plan, step -> log.info(step));
+ * Outcome<ReclaimResult> outcome = reclaim.reportingTo(log::info).run(Consent.NONE);
  * }</pre>
  */
-public final class Reclaim {
+public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
   static final int NEARLY_FULL_PERCENT = 80;
 
   /** The history that is left to watchers that lag, unless space is short. */
   private static final long KEPT_REVISIONS = 1000;
 
   private final ClientOptions options;
-  private final Optional<KnownBackup> backup;
-  private final Target target;
-  private final Optional<Long> fallbackQuotaBytes;
+  private final List<KnownBackup> backups = new ArrayList<>();
+  private History history =
+      (current, spaceIsShort) -> spaceIsShort ? current : current - KEPT_REVISIONS;
+  private Optional<Long> fallbackQuotaBytes = Optional.empty();
+  private Optional<Integer> threshold = Optional.empty();
+  private boolean ignoresBackup;
+  private Consumer<String> progress = step -> {};
 
   private record KnownBackup(Repository repository, Optional<ByteString> prefix) {}
 
-  /** Chooses the revision of the compaction, before the backup limits it. */
-  private interface Target {
-    long revision(long current, boolean spaceIsShort);
+  /** Chooses the revision of the compaction, before the backups limit it. */
+  private interface History {
+    long start(long current, boolean spaceIsShort);
   }
 
-  private Reclaim(
-      ClientOptions options,
-      Optional<KnownBackup> backup,
-      Target target,
-      Optional<Long> fallbackQuotaBytes) {
+  private Reclaim(ClientOptions options) {
     this.options = options;
-    this.backup = backup;
-    this.target = target;
-    this.fallbackQuotaBytes = fallbackQuotaBytes;
+  }
+
+  /** Returns a changed copy, so that no instance changes after it was handed out. */
+  private Reclaim with(Consumer<Reclaim> change) {
+    Reclaim copy = new Reclaim(options);
+    copy.backups.addAll(backups);
+    copy.history = history;
+    copy.fallbackQuotaBytes = fallbackQuotaBytes;
+    copy.threshold = threshold;
+    copy.ignoresBackup = ignoresBackup;
+    copy.progress = progress;
+    change.accept(copy);
+    return copy;
   }
 
   /**
@@ -66,46 +81,51 @@ public final class Reclaim {
    * @param cluster members that it does not name are reached at their advertised client URLs
    */
   public static Reclaim of(ClientOptions cluster) {
-    return new Reclaim(
-        cluster,
-        Optional.empty(),
-        (current, spaceIsShort) -> spaceIsShort ? current : current - KEPT_REVISIONS,
-        Optional.empty());
+    return new Reclaim(cluster);
   }
 
-  /** Never compacts past the last revision that {@code repository} has. The caller closes it. */
+  /**
+   * Never compacts past the last revision that this or an earlier named repository has. The caller
+   * closes it.
+   */
   public Reclaim backedUpIn(Repository repository) {
-    return new Reclaim(
-        options,
-        Optional.of(new KnownBackup(repository, Optional.empty())),
-        target,
-        fallbackQuotaBytes);
+    return with(copy -> copy.backups.add(new KnownBackup(repository, Optional.empty())));
   }
 
   /** The same for a backup of the keys below {@code prefix}. */
   public Reclaim backedUpIn(Repository repository, ByteString prefix) {
-    return new Reclaim(
-        options,
-        Optional.of(new KnownBackup(repository, Optional.of(prefix))),
-        target,
-        fallbackQuotaBytes);
+    return with(copy -> copy.backups.add(new KnownBackup(repository, Optional.of(prefix))));
+  }
+
+  /** States that the cluster may have a backup which is not asked. A compaction is then a harm. */
+  public Reclaim ignoringBackup() {
+    return with(copy -> copy.ignoresBackup = true);
+  }
+
+  /** Does nothing unless the alarm is raised, or a member has reached this share of its quota. */
+  public Reclaim onlyAbove(int percent) {
+    return with(copy -> copy.threshold = Optional.of(percent));
+  }
+
+  /** Passes a few words to {@code listener} before each step. */
+  public Reclaim reportingTo(Consumer<String> listener) {
+    return with(copy -> copy.progress = listener);
   }
 
   /** Keeps the history of this many revisions, however full the cluster is. */
   public Reclaim keepingRevisions(long count) {
     Preconditions.checkArgument(count >= 0, "a negative number of revisions: %s", count);
-    return new Reclaim(options, backup, (current, any) -> current - count, fallbackQuotaBytes);
+    return with(copy -> copy.history = (current, any) -> current - count);
   }
 
   /** Compacts at this revision, or where the backup or the cluster ends if that is earlier. */
   public Reclaim compactingAt(long revision) {
-    return new Reclaim(
-        options, backup, (current, any) -> Math.min(current, revision), fallbackQuotaBytes);
+    return with(copy -> copy.history = (current, any) -> Math.min(current, revision));
   }
 
   /** The quota of members that report none. */
   public Reclaim withFallbackQuota(long bytes) {
-    return new Reclaim(options, backup, target, Optional.of(bytes));
+    return with(copy -> copy.fallbackQuotaBytes = Optional.of(bytes));
   }
 
   /**
@@ -122,6 +142,7 @@ public final class Reclaim {
   }
 
   /** Changes nothing. Fails if a voting member is away, or the backup is not of this cluster. */
+  @Override
   public ReclaimPlan plan() throws IOException, InterruptedException {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
       MemberSurvey survey = new MemberSurvey(cluster, fallbackQuotaBytes);
@@ -131,34 +152,50 @@ public final class Reclaim {
             "the cluster has a CORRUPT alarm, and refuses to compact",
             "compare its members first; a migration also raises this alarm to fence its source");
       }
-      Optional<Long> backedUp =
-          backup.isPresent() ? Optional.of(backupEnd(cluster, backup.get())) : Optional.empty();
+      Optional<Long> backedUp = backupEnd(cluster);
       long current = cluster.revision();
       long compacted = Math.max(1, new CompactionProbe(cluster).compactRevision());
       boolean noSpace = !alarms(cluster, AlarmType.NOSPACE).isEmpty();
       boolean spaceIsShort =
           noSpace || members.stream().anyMatch(member -> member.isAbove(NEARLY_FULL_PERCENT));
-      long at = Math.min(target.revision(current, spaceIsShort), backedUp.orElse(current));
+      long at = Math.min(history.start(current, spaceIsShort), backedUp.orElse(current));
+      boolean needed =
+          threshold.isEmpty() || noSpace || MemberSpace.anyAbove(members, threshold.get());
       return new ReclaimPlan(
+          cluster.target(),
           current,
           compacted,
           at > compacted ? Optional.of(at) : Optional.empty(),
           backedUp,
           members,
           survey.learners(),
-          noSpace);
+          noSpace,
+          needed,
+          needed && ignoresBackup && at > compacted ? List.of(gap(at)) : List.of());
     }
   }
 
-  /**
-   * Carries out a plan of {@link #plan}. Fails, and leaves the alarm, if a member is still at its
-   * quota afterwards.
-   *
-   * @param progress takes a few words before each step
-   */
-  public ReclaimResult run(ReclaimPlan plan, Consumer<String> progress)
-      throws InterruptedException {
+  private static Harm gap(long revision) {
+    return new Harm(
+        Harm.Kind.BACKUP_GAP,
+        "changes before revision "
+            + revision
+            + " that a backup has not stored yet can never be backed up",
+        "let the compaction wait for the backup");
+  }
+
+  /** Fails, and leaves the alarm, if a member is still at its quota afterwards. */
+  @Override
+  public ReclaimResult act(ReclaimPlan plan, Consent consent)
+      throws IOException, InterruptedException {
+    if (!plan.needed()) {
+      return new ReclaimResult(plan, plan.members(), false);
+    }
+    try (EtcdConnection cluster = EtcdConnection.openTo(plan.cluster(), options)) {
+      requireBackedUp(plan, backupEnd(cluster));
+    }
     try (EtcdConnection cluster = RollingDefragmentation.connect(options, plan.members())) {
+      cluster.require(plan.cluster());
       RollingDefragmentation rolling =
           new RollingDefragmentation(options, cluster, plan.members(), progress);
       if (plan.historyStart() > 1) {
@@ -175,16 +212,54 @@ public final class Reclaim {
     }
   }
 
+  /** A person may have taken long to confirm the plan. */
+  private static void requireBackedUp(ReclaimPlan plan, Optional<Long> end) {
+    if (plan.compactAt().isPresent()
+        && end.filter(last -> last < plan.historyStart()).isPresent()) {
+      throw new LodestoneException(
+              "nothing was changed, because the backup no longer has revision "
+                  + plan.historyStart(),
+              "let the backup catch up, and run this again")
+          .remediedBy(ReclaimRemedy.BACK_UP);
+    }
+  }
+
+  @Override
+  public List<Shortfall> prove(ReclaimPlan plan, ReclaimResult result) {
+    if (!plan.needed()) {
+      return List.of();
+    }
+    try (EtcdConnection cluster = EtcdConnection.open(options)) {
+      if (alarms(cluster, AlarmType.NOSPACE).isEmpty()) {
+        return List.of();
+      }
+    }
+    return List.of(
+        new Shortfall(
+            "the NOSPACE alarm has been raised again, so the cluster takes no writes",
+            "delete large keys, or raise the members' quota, and run this again",
+            ReclaimRemedy.FIND_LARGE_KEYS));
+  }
+
   /**
    * Only defragments, and only the voting members among the endpoints. History and alarms stay.
    * Returns their sizes afterwards, the former leader last.
    */
-  public List<MemberSpace> defragment(Consumer<String> progress) throws InterruptedException {
+  public List<MemberSpace> defragment() throws InterruptedException {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
       List<MemberSpace> members = new MemberSurvey(cluster, fallbackQuotaBytes).named();
       members.forEach(member -> cluster.expectMember(member.endpoint(), member.id()));
       return new RollingDefragmentation(options, cluster, members, progress).defragment();
     }
+  }
+
+  /** The last revision that all known backups have. */
+  private Optional<Long> backupEnd(EtcdConnection cluster) throws IOException {
+    List<Long> ends = new ArrayList<>();
+    for (KnownBackup backup : backups) {
+      ends.add(backupEnd(cluster, backup));
+    }
+    return ends.stream().min(Comparator.naturalOrder());
   }
 
   private static long backupEnd(EtcdConnection cluster, KnownBackup backup) throws IOException {

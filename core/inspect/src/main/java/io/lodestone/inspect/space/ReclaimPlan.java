@@ -1,5 +1,8 @@
 package io.lodestone.inspect.space;
 
+import io.lodestone.api.Harm;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +11,7 @@ import java.util.stream.Collectors;
 /**
  * What {@link Reclaim#run} will do. Immutable.
  *
+ * @param cluster the only one that may be changed
  * @param revision the cluster's revision when the plan was made
  * @param compactedRevision where the cluster's history begins; 1 if it was never compacted
  * @param compactAt empty if the history stays as it is
@@ -15,19 +19,31 @@ import java.util.stream.Collectors;
  * @param members in the order in which they are defragmented, the leader last
  * @param learners the names of members that refuse a defragmentation
  * @param noSpace whether the NOSPACE alarm is raised
+ * @param needed false if every member is below the threshold; then nothing is done
+ * @param harms the gap of a backup that is ignored
  */
 public record ReclaimPlan(
+    Target.Cluster cluster,
     long revision,
     long compactedRevision,
     Optional<Long> compactAt,
     Optional<Long> backupRevision,
     List<MemberSpace> members,
     List<String> learners,
-    boolean noSpace) {
+    boolean noSpace,
+    boolean needed,
+    List<Harm> harms)
+    implements Plan {
 
   public ReclaimPlan {
     members = List.copyOf(members);
     learners = List.copyOf(learners);
+    harms = List.copyOf(harms);
+  }
+
+  @Override
+  public List<Target> targets() {
+    return needed ? List.of(cluster) : List.of();
   }
 
   /** The steps and their costs, in sentences. */
@@ -42,7 +58,7 @@ public record ReclaimPlan(
   /** What a person should know before agreeing, in sentences. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    if (compactAt.isPresent() && backupRevision.isEmpty()) {
+    if (compactAt.isPresent() && backupRevision.isEmpty() && harms.isEmpty()) {
       warnings.add(
           "No backup of this cluster is known, so the compaction does not wait for one. A"
               + " lagging backup will have a gap.");
@@ -66,14 +82,6 @@ public record ReclaimPlan(
       warnings.add("Learners are not defragmented: " + String.join(", ", learners) + ".");
     }
     return warnings;
-  }
-
-  /**
-   * Whether the alarm is raised, or a member has reached this share of its quota. Fails if that
-   * depends on a quota that is not known.
-   */
-  public boolean isAbove(int percent) {
-    return noSpace || MemberSpace.anyAbove(members, percent);
   }
 
   /** Where the cluster's history begins afterwards. */

@@ -10,6 +10,8 @@ public enum ReclaimRemedy implements Remedy {
   FIND_LARGE_KEYS,
   /** Let the backup catch up. */
   BACK_UP,
+  /** Name the repository, or accept a gap in the backup. */
+  NAME_BACKUP,
   /** Name the quota of members that report none. */
   NAME_QUOTA,
   /** Keep fewer revisions. */

@@ -60,6 +60,12 @@ public final class CheckResults {
     }
   }
 
+  record Accepted(List<String> objects) {
+    Accepted {
+      objects = List.copyOf(objects);
+    }
+  }
+
   /**
    * The last drill.
    *
@@ -99,6 +105,21 @@ public final class CheckResults {
 
   public void set(Audit audit) throws IOException {
     Notes.write(log.store(), log.names().check("audit"), audit);
+  }
+
+  /** The damaged objects whose loss a person has accepted. */
+  public List<String> acceptedDamage() throws IOException {
+    return Notes.read(log.store(), log.names().check("accepted"), Accepted.class)
+        .map(Accepted::objects)
+        .orElse(List.of());
+  }
+
+  /** Records that a person accepts the loss of these objects, in place of the earlier record. */
+  public void acceptDamage(List<Damage> damage) throws IOException {
+    Notes.write(
+        log.store(),
+        log.names().check("accepted"),
+        new Accepted(damage.stream().map(Damage::object).distinct().toList()));
   }
 
   /** The damage that no verification has refuted yet. */

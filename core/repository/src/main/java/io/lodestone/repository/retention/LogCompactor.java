@@ -28,8 +28,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges entries of a backup log as they age, level by level (see {@link CompactionLevels}). These
@@ -38,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * one batch of entries, never their content. Confined to one thread.
  */
 public final class LogCompactor {
-  private static final Logger LOG = LoggerFactory.getLogger(LogCompactor.class);
 
   /** Small groups are merged together, while their entries are still in the cache. */
   private static final long BATCH_BYTES = 3 << 20;
@@ -56,6 +53,7 @@ public final class LogCompactor {
   private final NavigableSet<Long> damaged = new TreeSet<>();
 
   private final List<SpanMerge.Run> batch = new ArrayList<>();
+  private final List<String> skipped = new ArrayList<>();
   private long batchBytes;
   private long merged;
   private long written;
@@ -86,7 +84,7 @@ public final class LogCompactor {
       compact(range.base().seq() + 1, last, end);
       mergeBatch();
     }
-    return new CompactionReport(merged, written, merge.deleted());
+    return new CompactionReport(merged, written, merge.deleted(), skipped);
   }
 
   /**
@@ -166,13 +164,14 @@ public final class LogCompactor {
   /** The next compaction merges the entries on both sides of damage that this one finds. */
   private void reportDamage(SpanMerge.Run run, LodestoneException failure) throws IOException {
     if (failure instanceof UnauthenticatedException) {
-      LOG.atWarn().addKeyValue("reason", failure.getMessage()).log("leaving entries unmerged");
+      skipped.add(String.valueOf(failure.getMessage()));
       return;
     }
     Damage unused = Damage.orRethrow(failure);
     Damage inPieces =
         IntactEntries.firstDamage(log.reopened(), run.name().firstSeq(), run.name().lastSeq())
             .orElseThrow(() -> failure);
+    skipped.add(inPieces.message());
     listener.found(log, List.of(inPieces), "it is not merged");
   }
 

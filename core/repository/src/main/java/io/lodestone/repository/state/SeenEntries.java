@@ -72,6 +72,29 @@ public final class SeenEntries {
    * @param cluster its name; without one, the machine must know only one cluster in the repository
    */
   public Optional<SeenEntry> find(String repository, Optional<String> cluster) throws IOException {
+    List<SeenEntry> found = all(repository);
+    found.removeIf(entry -> !entry.cluster().equals(cluster.orElse(entry.cluster())));
+    return found.stream().map(SeenEntry::cluster).distinct().count() > 1
+        ? Optional.empty()
+        : found.stream().max(Comparator.comparing(SeenEntry::at));
+  }
+
+  /** Finds the entry by the cluster's name, or else by the history that a lineage belongs to. */
+  public Optional<SeenEntry> find(String repository, Optional<String> cluster, Lineage lineage)
+      throws IOException {
+    List<SeenEntry> all = all(repository);
+    Comparator<SeenEntry> byTime = Comparator.comparing(SeenEntry::at);
+    return all.stream()
+        .filter(entry -> cluster.equals(Optional.of(entry.cluster())))
+        .max(byTime)
+        .or(
+            () ->
+                all.stream()
+                    .filter(entry -> entry.lineage().clusterId() == lineage.clusterId())
+                    .max(byTime));
+  }
+
+  private List<SeenEntry> all(String repository) throws IOException {
     List<SeenEntry> found = new ArrayList<>();
     for (Path folder : folders) {
       if (Files.isDirectory(folder) && Files.isReadable(folder)) {
@@ -81,10 +104,7 @@ public final class SeenEntries {
         }
       }
     }
-    found.removeIf(entry -> !entry.cluster().equals(cluster.orElse(entry.cluster())));
-    return found.stream().map(SeenEntry::cluster).distinct().count() > 1
-        ? Optional.empty()
-        : found.stream().max(Comparator.comparing(SeenEntry::at));
+    return found;
   }
 
   private static Optional<SeenEntry> read(Path file) {

@@ -275,6 +275,12 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
     return version;
   }
 
+  /** Whether the newest point of this log is encrypted. Without a point, the version decides. */
+  public boolean isEncrypted(EntryLog log) throws IOException {
+    Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, first -> true).newest();
+    return newest.isPresent() ? isEncrypted(log, newest.get()) : isEncrypted();
+  }
+
   private static boolean isEncrypted(EntryLog log, RecoverableRange range) throws IOException {
     EntryHeader base = range.base();
     if (base.encryption().isPresent() || log.header(range.lastSeq()).encryption().isPresent()) {

@@ -185,14 +185,23 @@ public final class VerdictReader {
           RepositoryRemedy.TAKE_BASE);
       newest = RecoveryPointIndex.read(log).without(damage).newest();
     } else if (!damage.isEmpty()) {
+      judgeHistory(damage);
+    }
+    return newest.map(range -> new Point(range.end().revision(), range.end().at()));
+  }
+
+  private void judgeHistory(List<Damage> damage) throws IOException {
+    List<String> accepted = checks.acceptedDamage();
+    List<Damage> open = damage.stream().filter(one -> !accepted.contains(one.object())).toList();
+    if (!open.isEmpty()) {
       add(
           Kind.HISTORY_DAMAGED,
           "a check failed, but the newest point needs no damaged object: "
-              + newestOf(damage).message(),
-          "a verification clears this finding once the objects are back or have expired",
-          RepositoryRemedy.VERIFY);
+              + newestOf(open).message(),
+          "put the objects back from a copy, and verify the backup. Or accept the loss of the points that need them",
+          RepositoryRemedy.VERIFY,
+          RepositoryRemedy.ACCEPT);
     }
-    return newest.map(range -> new Point(range.end().revision(), range.end().at()));
   }
 
   private Damage newestOf(List<Damage> damage) throws IOException {

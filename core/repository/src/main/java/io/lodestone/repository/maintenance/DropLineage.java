@@ -1,0 +1,59 @@
+package io.lodestone.repository.maintenance;
+
+import io.lodestone.api.Consent;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.state.SeenEntries;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Deletes a lineage that has ended, and returns the number of its objects.
+ *
+ * @param memory forgets the lineage, whose loss would otherwise look like a rollback
+ */
+public record DropLineage(Repository repository, Lineage lineage, SeenEntries memory, Clock clock)
+    implements Operation<DropLineage.Planned, Long> {
+  /** What would be deleted. */
+  public record Planned(Target.Backup backup, LineageDescription contents) implements Plan {
+    @Override
+    public List<Target> targets() {
+      return List.of(backup);
+    }
+  }
+
+  @Override
+  public Planned plan() throws IOException {
+    repository.requireDroppable(lineage, clock);
+    return new Planned(new Target.Backup(repository.location()), repository.describe(lineage));
+  }
+
+  @Override
+  public Long act(Planned plan, Consent consent) throws IOException {
+    long deleted = repository.drop(lineage, clock);
+    Optional<SeenEntry> seen = memory.find(repository.location(), Optional.empty(), lineage);
+    if (seen.isPresent() && seen.get().lineage().equals(lineage)) {
+      memory.forget(seen.get());
+    }
+    return deleted;
+  }
+
+  @Override
+  public List<Shortfall> prove(Planned plan, Long deleted) throws IOException {
+    if (!repository.lineages().contains(lineage)) {
+      return List.of();
+    }
+    return List.of(
+        new Shortfall(
+            "lineage " + lineage + " still has objects",
+            "stop the agent or the copy that writes it, and drop it again"));
+  }
+}

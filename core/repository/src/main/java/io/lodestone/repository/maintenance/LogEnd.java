@@ -1,0 +1,27 @@
+package io.lodestone.repository.maintenance;
+
+import io.lodestone.api.Plan;
+import io.lodestone.api.Target;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Repository;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The plan of an operation that rewrites a log and keeps its contents.
+ *
+ * @param revision the last one that the log has; 0 if it has no base
+ */
+public record LogEnd(Target.Backup backup, long revision) implements Plan {
+  static LogEnd of(Repository repository, Lineage lineage) throws IOException {
+    return new LogEnd(
+        new Target.Backup(repository.location()),
+        repository.tail(lineage).map(LogTail::revision).orElse(0L));
+  }
+
+  @Override
+  public List<Target> targets() {
+    return List.of(backup);
+  }
+}
