@@ -55,7 +55,7 @@ final class Screenshots {
                                 .split(";", -1)
                                 .length
                             >= SAMPLES);
-        take(visitor.seesNo("No restore has been tested"), "cluster", ColorScheme.DARK);
+        take(visitor.seesNo("No drill has proved"), "cluster", ColorScheme.DARK);
         take(visitor.follow("Clusters").sees("staging"), "fleet", ColorScheme.LIGHT);
 
         Locator slider =

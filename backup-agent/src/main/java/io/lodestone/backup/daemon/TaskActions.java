@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Outcome;
@@ -15,12 +16,9 @@ import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
-import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.Lineage;
-import io.lodestone.repository.PredecessorRetention;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopy;
 import io.lodestone.repository.RepositoryCopyReport;
@@ -30,12 +28,15 @@ import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.maintenance.CompactBackup;
+import io.lodestone.repository.maintenance.ExpireBackup;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -225,7 +226,8 @@ final class TaskActions {
   private void compact(long clusterId) throws IOException, InterruptedException {
     try (Repository repository = open()) {
       Lineage lineage = newest(repository, clusterId);
-      CompactionReport done = repository.compact(lineage, CompactionLevels.DEFAULT, plan.writer());
+      CompactionReport done =
+          new CompactBackup(repository, lineage, plan.writer()).run(Consent.NONE).requireComplete();
       LOG.atInfo()
           .addKeyValue("cluster", plan.name())
           .addKeyValue("merged", done.merged())
@@ -236,21 +238,16 @@ final class TaskActions {
     }
   }
 
-  void expire(long clusterId) throws IOException {
+  void expire(long clusterId) throws IOException, InterruptedException {
     plan.retention().requireSafe();
     try (Repository repository = open()) {
       Lineage current = newest(repository, clusterId);
       RetentionPolicy keep = plan.keep().orElseThrow();
-      report(repository.expire(current, keep, clock));
-      if (plan.expiresPredecessors()) {
-        PredecessorRetention earlier = repository.predecessors(current);
-        for (PredecessorRetention.Predecessor predecessor : earlier.list()) {
-          Optional<ExpiryPlan> planned = earlier.plan(predecessor, keep, clock.instant());
-          if (planned.isPresent()) {
-            report(repository.expire(planned.get()));
-          }
-        }
-      }
+      Outcome<List<ExpiryReport>> outcome =
+          new ExpireBackup(repository, current, keep, plan.expiresPredecessors(), clock)
+              .run(Consent.NONE);
+      outcome.result().forEach(this::report);
+      outcome.requireComplete();
     }
   }
 
@@ -261,15 +258,6 @@ final class TaskActions {
         .addKeyValue("objects", done.objects())
         .addKeyValue("bytes", done.bytes())
         .log("deleted expired objects");
-    if (!done.refused().isEmpty()) {
-      throw new LodestoneException(
-          "some expired objects were not deleted, the first being "
-              + done.refused().get(0).object()
-              + ": "
-              + done.refused().get(0).message(),
-          "the next expiry will retry; if the store refused, the bucket may have object"
-              + " lock enabled");
-    }
   }
 
   private void verify(long clusterId) throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
@@ -16,6 +17,7 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.FrameReader;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.maintenance.CompactBackup;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -297,6 +299,27 @@ final class DamageSweepTest {
   private boolean needsIt(String name) throws IOException {
     return NAMES.seqNeeding(name).orElse(0)
         >= Repository.open(intact).source(LINEAGE).plan().baseSeq();
+  }
+
+  @Test
+  void reportsEntriesThatCompactionSkipsAsShortfall() throws Exception {
+    write(0);
+    cluster.backUp(intact, List.of(List.of(new Complete(newest, cluster.now().plusSeconds(100)))));
+    ObjectStore damaged = Histories.copyOf(intact);
+    Harm.CUT.apply(damaged, NAMES.entry(5));
+
+    assertThat(
+            new CompactBackup(Repository.open(damaged), LINEAGE, Histories.SMALL_PARTS)
+                .run(Consent.NONE)
+                .shortfalls())
+        .singleElement()
+        .asString()
+        .contains("were not merged");
+    assertThat(
+            new CompactBackup(Repository.open(intact), LINEAGE, Histories.SMALL_PARTS)
+                .run(Consent.NONE)
+                .shortfalls())
+        .isEmpty();
   }
 
   @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.repository.FaultyStore.Died;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RetentionPolicy.Every;
@@ -12,6 +14,7 @@ import io.lodestone.repository.RetentionPolicy.Rule;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.maintenance.ExpireBackup;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -282,6 +285,41 @@ final class ExpiryTest {
     checkPromises(shared, SHORT, now);
     assertThat(verify(shared)).isEmpty();
     assertThat(plan(shared, SHORT, now).stale()).isEmpty();
+  }
+
+  @Test
+  void reportsRefusedDeletionAsShortfall() throws Exception {
+    LongHistory life = new LongHistory(7);
+    live(life, 10);
+    long locked = plan(store, POLICY, life.now()).stale().get(0).lastSeq();
+    Clock clock = Clock.fixed(life.now(), ZoneOffset.UTC);
+
+    assertThat(expireAndProve(new LockedStore(store, locked), clock))
+        .singleElement()
+        .asString()
+        .contains("AccessDenied");
+    assertThat(expireAndProve(store, clock)).isEmpty();
+  }
+
+  @Test
+  void noticesThatKeptPointIsGoneAfterExpiry() throws Exception {
+    LongHistory life = new LongHistory(7);
+    live(life, 10);
+    Clock clock = Clock.fixed(life.now(), ZoneOffset.UTC);
+    ExpireBackup expiry =
+        new ExpireBackup(Repository.open(store), Histories.LINEAGE, POLICY, false, clock);
+    ExpireBackup.Planned plan = expiry.plan();
+    List<ExpiryReport> done = expiry.run(plan, Consent.NONE).requireComplete();
+
+    expire(store, new RetentionPolicy(Duration.ZERO, List.of()), life.now());
+
+    assertThat(expiry.prove(plan, done)).singleElement().asString().contains("was to be kept");
+  }
+
+  private static List<Shortfall> expireAndProve(ObjectStore store, Clock clock) throws Exception {
+    return new ExpireBackup(Repository.open(store), Histories.LINEAGE, POLICY, false, clock)
+        .run(Consent.NONE)
+        .shortfalls();
   }
 
   @Test

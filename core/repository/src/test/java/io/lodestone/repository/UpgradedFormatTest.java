@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.api.Consent;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.maintenance.UpgradeFormat;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
@@ -198,5 +200,6 @@ final class UpgradedFormatTest {
 
     assertThat(withBallots.upgradeFormat()).isFalse();
     assertThat(withBallots.isUpgraded()).isFalse();
+    assertThat(new UpgradeFormat(withBallots).run(Consent.NONE).shortfalls()).hasSize(1);
   }
 }
