@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class MassDeletionsTest {
   private static final int NAMESPACES = 6;
   private static final int APPS = 5;
+  private static final String HANDLES = "/registry/crd.projectcalico.org/ipamhandles/";
 
   @TempDir Path folder;
 
@@ -216,6 +217,110 @@ final class MassDeletionsTest {
     assertThat(found).hasSize(1);
   }
 
+  @Test
+  void reportsNamespaceOnceWhileItWaitsForItsPods() {
+    createNamespace("shop");
+    put(0, numbered("/registry/configmaps/shop/c", 40));
+    mark(List.of("/registry/namespaces/shop"));
+    long marked = revision;
+    pass(Duration.ofSeconds(10));
+    assertThat(found).isEmpty();
+
+    pass(Duration.ofSeconds(10));
+    assertThat(found).singleElement().returns(marked, MassDeletion::firstRemoval);
+
+    pass(Duration.ofHours(1));
+    delete(present("/registry/"));
+    pass(Duration.ofSeconds(1));
+    assertThat(found)
+        .singleElement()
+        .returns("the namespace shop was deleted", MassDeletion::describe);
+  }
+
+  @Test
+  void ignoresEmptyNamespaceThatGoesAtOnce() {
+    List<String> keys = List.of("/registry/namespaces/old", "/registry/serviceaccounts/old/default");
+    put(0, keys);
+    mark(keys.subList(0, 1));
+    pass(Duration.ofSeconds(5));
+    delete(keys);
+    pass(Duration.ofMinutes(1));
+
+    assertThat(found).isEmpty();
+  }
+
+  @Test
+  void reportsObjectsOnceWhileTheirFinalizersWait() {
+    List<String> shops = numbered("/registry/example.com/shops/default/s", 100);
+    put(0, shops);
+    mark(shops.subList(0, 25));
+    pass(Duration.ofSeconds(1));
+    pass(Duration.ofHours(1));
+    delete(shops.subList(0, 25));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found)
+        .singleElement()
+        .returns("25 of 100 shops.example.com were deleted", MassDeletion::describe);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,true", "12,false"})
+  void learnsThatObjectsComeAndGo(int rounds, boolean reported) {
+    put(0, numbered(HANDLES + "steady", 60));
+    turnOver(HANDLES, rounds);
+    put(0, numbered(HANDLES + "batch", 40));
+    pass(Duration.ofHours(1));
+
+    delete(present(HANDLES + "batch"));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).hasSize(reported ? 1 : 0);
+  }
+
+  @Test
+  void reportsOldObjectsAmongThoseThatComeAndGo() {
+    put(0, numbered("/registry/secrets/shop/old", 40));
+    pass(Duration.ofDays(3));
+    turnOver("/registry/secrets/shop/", 12);
+
+    delete(present("/registry/secrets/shop/old"));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).hasSize(1);
+  }
+
+  @Test
+  void learnsNothingAboutAnotherNamespace() {
+    turnOver("/registry/secrets/ci/", 12);
+    put(0, numbered("/registry/secrets/shop/s", 40));
+
+    delete(present("/registry/secrets/shop/"));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).hasSize(1);
+  }
+
+  private void turnOver(String folder, int rounds) {
+    for (int round = 0; round < rounds; round++) {
+      List<String> keys = numbered(folder + "round" + round + "-", 2);
+      put(0, keys);
+      pass(Duration.ofMinutes(5));
+      delete(keys);
+    }
+    pass(Duration.ofMinutes(5));
+  }
+
+  /** Sets the {@code deletionTimestamp} of objects that are a year old. */
+  private void mark(List<String> keys) {
+    put(
+        0,
+        keys,
+        """
+        {"metadata": {"creationTimestamp": "2025-11-01T00:00:00Z",
+          "deletionTimestamp": "2026-11-01T00:00:00Z"}}""");
+  }
+
   private void deleteNamespace(String name) {
     put(0, List.of("/registry/namespaces/" + name)); // the mark of its deletion
     delete(present("/registry/").stream().filter(key -> key.contains("/" + name + "/")).toList());
@@ -285,13 +390,17 @@ final class MassDeletionsTest {
   }
 
   private void put(long lease, List<String> keys) {
+    put(lease, keys, "");
+  }
+
+  private void put(long lease, List<String> keys, String value) {
     TxnRequest.Builder all = TxnRequest.newBuilder();
     keys.forEach(
         key -> all.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setLease(lease));
     revision = cluster.write(KVGrpc.getTxnMethod(), all.build()).getHeader().getRevision();
     for (String key : keys) {
       KeyValue.Builder row = KeyValue.newBuilder().setKey(bytes(key)).setLease(lease);
-      row.setVersion(versions.merge(key, 1L, Long::sum));
+      row.setValue(bytes(value)).setVersion(versions.merge(key, 1L, Long::sum));
       row.setCreateRevision(createRevisions.computeIfAbsent(key, any -> revision));
       tracker.changed(RevisionRecord.put(new Revision(revision, 0), row.build()), now);
     }

@@ -1,5 +1,8 @@
 package io.lodestone.repository.deletions;
 
+import java.util.Set;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
@@ -23,6 +26,10 @@ import java.util.stream.Stream;
  * memory is bounded, and it knows nothing of the keys that do not change. It only raises alarms;
  * the point to restore comes from the {@link DeletionFinder}.
  *
+ * <p>A Kubernetes object counts as deleted from its mark on, since finalizers can keep its key for
+ * hours. So does a namespace that {@linkplain #WAITING waits}. Objects that {@linkplain Turnover
+ * come and go} do not count.
+ *
  * <p>For an alarm, the deletion of a {@linkplain ShortLivedNamespaces short-lived namespace} is
  * routine, unless it is large. Its objects count for no other group, so it neither raises an alarm
  * nor hides one. Thread-safe.
@@ -32,6 +39,9 @@ public final class DeclineTracker {
 
   /** How long Kubernetes may take from marking an object to deleting it. */
   static final Duration MARKING = Duration.ofMinutes(2);
+
+  /** Kubernetes removes an empty namespace in five seconds. One that takes this long has pods. */
+  private static final Duration WAITING = Duration.ofSeconds(15);
 
   /** An empty namespace has three: itself, its service account, and the cluster's certificate. */
   private static final int FEWEST_OF_NAMESPACE = 4;
@@ -51,6 +61,16 @@ public final class DeclineTracker {
   /** When each recently updated namespace was updated first, the oldest first. */
   private final LinkedHashMap<ByteString, Instant> updates = new LinkedHashMap<>();
 
+  /** The objects that were counted at their mark, and are not removed yet; the oldest first. */
+  private final Set<ByteString> marked = new LinkedHashSet<>();
+
+  /** The marked namespaces that have not been reported, the oldest first. */
+  private final Map<KeyGroup, Open> waiting = new LinkedHashMap<>();
+
+  /** The namespaces that were reported while they were marked, and are not removed yet. */
+  private final Set<KeyGroup> announced = new HashSet<>();
+
+  private final Turnover turnover = new Turnover();
   private final Random sampling = new Random(0);
 
   /** The last complete revision; 0 until there is one, and so during the first base. */
@@ -64,8 +84,9 @@ public final class DeclineTracker {
   /**
    * A group that has lost enough keys to be examined.
    *
-   * @param before the revision before its first tombstone
+   * @param before the revision before its first mark or tombstone
    * @param fallen the keys that were deleted, less those that were created meanwhile
+   * @param lingering how many of the deleted keys are only marked so far
    * @param sample some of the {@code deleted}, each as likely as any other
    */
   record Decline(
@@ -74,6 +95,7 @@ public final class DeclineTracker {
       long revision,
       long fallen,
       long deleted,
+      long lingering,
       List<Removal> sample,
       ByteString prefix) {}
 
@@ -83,6 +105,7 @@ public final class DeclineTracker {
     long revision;
     long fallen;
     long deleted;
+    long lingering;
     long deepest;
     long examined;
     boolean ownerIsMarked;
@@ -99,7 +122,7 @@ public final class DeclineTracker {
     }
 
     Decline toDecline(KeyGroup group) {
-      return new Decline(group, before, revision, fallen, deleted, List.copyOf(sample), prefix);
+      return new Decline(group, before, revision, fallen, deleted, lingering, List.copyOf(sample), prefix);
     }
   }
 
@@ -119,10 +142,13 @@ public final class DeclineTracker {
     this.ignored = policy.ignored().stream().map(KeyText::parse).toList();
   }
 
-  /** Forgets the changes so far. */
+  /** Forgets the deletions that are under way. */
   public synchronized void clear() {
     open.clear();
     updates.clear();
+    marked.clear();
+    waiting.clear();
+    announced.clear();
     shortLived.ifPresent(ShortLivedNamespaces::clear);
   }
 
@@ -136,7 +162,7 @@ public final class DeclineTracker {
       return;
     }
     ByteString key = row.key();
-    if (!row.tombstone() && open.isEmpty() && !ObjectStorage.DEFAULT.isOwner(key)) {
+    if (!row.tombstone() && open.isEmpty() && !ObjectStorage.DEFAULT.isObject(key)) {
       return;
     }
     List<KeyGroup> groups =
@@ -145,22 +171,95 @@ public final class DeclineTracker {
       return;
     }
     KeyGroup narrowest = groups.get(groups.size() - 1);
-    if (row.tombstone() && isShortLived(narrowest, now)) {
-      deleted(narrowest, key, row.main(), now);
-    } else if (row.tombstone()) {
-      createdSinceDeletion = 0;
-      groups.forEach(group -> deleted(group, key, row.main(), now));
+    boolean isNamespace =
+        narrowest.kind() == KeyGroup.Kind.NAMESPACE && narrowest.owner().equals(Optional.of(key));
+    if (row.tombstone()) {
+      removed(groups, row, now);
     } else if (row.keyValue().getVersion() == 1) {
-      groups.forEach(this::created);
-      if (++createdSinceDeletion == policy.atLeast()) {
-        // Work has resumed, so the next deletion is another incident.
-        open.values().removeIf(decline -> decline.reported);
-      }
-    } else if (ObjectStorage.DEFAULT.isOwner(key)) {
-      updated(key, now);
+      created(groups, key, now);
+    } else if (narrowest.isOfObjects()) {
+      updated(groups, row, isNamespace, now);
     }
-    if (narrowest.kind() == KeyGroup.Kind.NAMESPACE && narrowest.owner().equals(Optional.of(key))) {
+    if (isNamespace) {
       shortLived.ifPresent(known -> known.changed(narrowest, row, now));
+    }
+    if (isNamespace && row.tombstone()) {
+      waiting.remove(narrowest);
+      announced.remove(narrowest);
+    }
+  }
+
+  private void removed(List<KeyGroup> groups, RevisionRecord row, Instant now) {
+    if (marked.remove(row.key())) {
+      openOf(groups).forEach(decline -> decline.lingering = Math.max(0, decline.lingering - 1));
+    } else {
+      count(groups, row, now);
+    }
+  }
+
+  private void updated(
+      List<KeyGroup> groups, RevisionRecord row, boolean isNamespace, Instant now) {
+    ByteString key = row.key();
+    boolean isMarked =
+        ObjectStorage.DEFAULT
+            .timestamps(row.keyValue())
+            .flatMap(ObjectTimestamps::deletedSeconds)
+            .isPresent();
+    if (ObjectStorage.DEFAULT.isOwner(key)) {
+      updates.putIfAbsent(copy(key), now);
+      trim(updates.keySet());
+    }
+    if (!isMarked || !marked.add(copy(key))) {
+      return;
+    }
+    trim(marked);
+    if (isNamespace) {
+      KeyGroup namespace = Iterables.getLast(groups);
+      Open mark = new Open(row.main() - 1, now, key);
+      mark.revision = row.main();
+      waiting.put(namespace, mark);
+      trim(waiting.keySet());
+      open.remove(namespace); // What it has lost before is another deletion.
+      shortLived.ifPresent(known -> known.changed(namespace, row, now));
+    }
+    openOf(count(groups, row, now)).forEach(decline -> decline.lingering++);
+  }
+
+  /** Counts a deletion, and returns the groups for which it counts. */
+  private List<KeyGroup> count(List<KeyGroup> groups, RevisionRecord row, Instant now) {
+    KeyGroup narrowest = Iterables.getLast(groups);
+    List<KeyGroup> counted = groups;
+    if (announced.contains(narrowest)) {
+      counted = List.of();
+    } else if (isShortLived(narrowest, now)) {
+      counted = List.of(narrowest);
+    } else if (turnsOver(groups, row.key()) && turnover.deleted(row.key(), now)) {
+      counted = List.of();
+    } else {
+      createdSinceDeletion = 0;
+    }
+    counted.forEach(group -> deleted(group, row.key(), row.main(), now));
+    return counted;
+  }
+
+  /** A namespace or CRD is never routine in this way, nor is what goes with one. */
+  private boolean turnsOver(List<KeyGroup> groups, ByteString key) {
+    return Iterables.getLast(groups).isOfObjects()
+        && !ObjectStorage.DEFAULT.isOwner(key)
+        && groups.stream().noneMatch(this::hasMarkedOwner);
+  }
+
+  private boolean hasMarkedOwner(KeyGroup group) {
+    return group.owner().filter(one -> marked.contains(one) || updates.containsKey(one)).isPresent();
+  }
+
+  private Stream<Open> openOf(List<KeyGroup> groups) {
+    return groups.stream().flatMap(group -> Stream.ofNullable(open.get(group)));
+  }
+
+  private static void trim(Set<?> oldestFirst) {
+    if (oldestFirst.size() > MOST_UPDATES) {
+      oldestFirst.remove(oldestFirst.iterator().next());
     }
   }
 
@@ -172,9 +271,7 @@ public final class DeclineTracker {
     while (!key.startsWith(decline.prefix)) {
       decline.prefix = decline.prefix.substring(0, decline.prefix.size() - 1);
     }
-    Optional<ByteString> owner = group.owner();
-    decline.ownerIsMarked |=
-        owner.filter(updates::containsKey).isPresent() || owner.equals(Optional.of(key));
+    decline.ownerIsMarked |= hasMarkedOwner(group) || group.owner().equals(Optional.of(key));
     decline.shortLived = isShortLived(group, now);
     decline.revision = revision;
     decline.deleted++;
@@ -189,19 +286,19 @@ public final class DeclineTracker {
     }
   }
 
-  private void created(KeyGroup group) {
-    Open decline = open.get(group);
-    if (decline != null && --decline.fallen <= 0) {
-      open.remove(group);
+  private void created(List<KeyGroup> groups, ByteString key, Instant now) {
+    if (turnsOver(groups, key)) {
+      turnover.created(key, now);
     }
-  }
-
-  private void updated(ByteString key, Instant now) {
-    if (!updates.containsKey(key)) {
-      updates.put(copy(key), now);
+    for (KeyGroup group : groups) {
+      Open decline = open.get(group);
+      if (decline != null && --decline.fallen <= 0) {
+        open.remove(group);
+      }
     }
-    if (updates.size() > MOST_UPDATES) {
-      updates.remove(updates.keySet().iterator().next());
+    if (++createdSinceDeletion == policy.atLeast()) {
+      // Work has resumed, so the next deletion is another incident.
+      open.values().removeIf(decline -> decline.reported);
     }
   }
 
@@ -222,6 +319,34 @@ public final class DeclineTracker {
     expire(now);
     due.sort(Comparator.comparingLong(Decline::fallen).reversed());
     return due;
+  }
+
+  /**
+   * Reports the oldest namespace that waits for its finalizers, and has lost too few keys to be
+   * due. Those that a reported deletion covers are passed over.
+   *
+   * @param now {@link Instant#MAX} at the end of a log, which leaves no time to wait
+   */
+  synchronized Optional<Decline> nextWaiting(Instant now) {
+    for (Iterator<Map.Entry<KeyGroup, Open>> all = waiting.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<KeyGroup, Open> next = all.next();
+      Open mark = next.getValue();
+      if (mark.revision > complete || mark.deepestAt.plus(WAITING).isAfter(now)) {
+        break;
+      }
+      all.remove();
+      if (!isShortLived(next.getKey(), mark.deepestAt)) {
+        boolean isCovered =
+            open.values().stream().anyMatch(one -> one.reported && one.before <= mark.before);
+        announced.add(next.getKey());
+        if (!isCovered) {
+          mark.reported = true;
+          open.put(next.getKey(), mark);
+          return Optional.of(mark.toDecline(next.getKey()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Ends the declines that have paused, and forgets old updates. */
@@ -287,6 +412,9 @@ public final class DeclineTracker {
         .flatMap(deletion -> KeyGroup.of(deletion.key()).stream())
         .flatMap(group -> Stream.ofNullable(open.get(group)))
         .forEach(one -> one.reported = true);
+    if (waiting.remove(decline.group()) != null) {
+      announced.add(decline.group());
+    }
   }
 
   /** Whether a deletion that was reported still goes on, or has ended only just. */

@@ -32,6 +32,15 @@ public final class DeletionJudge {
 
   /** Examines the declines that are due, and returns a mass deletion that is new. */
   public Optional<MassDeletion> examine(DeclineTracker tracker, Instant now) {
+    return examineDeclines(tracker, now).or(() -> nextWaiting(tracker, now));
+  }
+
+  /** Returns a namespace that waits for its finalizers, and is not reported yet. */
+  static Optional<MassDeletion> nextWaiting(DeclineTracker tracker, Instant now) {
+    return tracker.nextWaiting(now).map(namespace -> MassDeletion.of(namespace, 1, 0));
+  }
+
+  private Optional<MassDeletion> examineDeclines(DeclineTracker tracker, Instant now) {
     Map<MassDeletion, Decline> found = new LinkedHashMap<>();
     for (Decline decline : Iterables.limit(tracker.due(now), MOST_EXAMINED_AT_ONCE)) {
       judge(decline, tracker.fewest(decline.group())).ifPresent(one -> found.put(one, decline));
@@ -58,7 +67,7 @@ public final class DeletionJudge {
     if (group.kind() == KeyGroup.Kind.NAMESPACE) {
       return Optional.of(MassDeletion.of(decline, decline.fallen(), 0));
     }
-    long before = count(group, decline.revision()) + decline.fallen();
+    long before = count(group, decline.revision()) + decline.fallen() - decline.lingering();
     if (!isMass(decline.fallen(), before, fewest)) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.deletions;
 
+import java.util.stream.Stream;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
@@ -62,6 +63,7 @@ final class DeletionReplay {
     if (Duration.between(examinedAt, at).abs().compareTo(EXAMINE_EVERY) >= 0
         || (hasNewDeletions && pending.stream().anyMatch(tracker::isUnrelatedCreation))) {
       examine(keys);
+      addWaiting(at);
       examinedAt = at;
       tracker.expire(at);
     }
@@ -97,8 +99,20 @@ final class DeletionReplay {
     now = at;
   }
 
+  /** Judges what is due at the end of a range. A namespace that is still marked there counts. */
+  void finish(BackupKeys keys) {
+    examine(keys);
+    addWaiting(Instant.MAX);
+  }
+
+  private void addWaiting(Instant at) {
+    Stream.generate(() -> DeletionJudge.nextWaiting(tracker, at))
+        .takeWhile(Optional::isPresent)
+        .forEach(namespace -> found.add(namespace.orElseThrow()));
+  }
+
   /** Judges all declines that are due. */
-  void examine(BackupKeys keys) {
+  private void examine(BackupKeys keys) {
     keys.moveTo(revision);
     hasNewDeletions = false;
     if (!found.isEmpty()) {

@@ -66,6 +66,6 @@ record DeletionScan(RecoveryPointIndex index, DeletionReplay replay) {
         };
     new LogWalk(range, replay.revision(), index, ObjectStorage.DEFAULT, visitor)
         .read(range, Long.MAX_VALUE);
-    replay.examine(keys);
+    replay.finish(keys);
   }
 }

@@ -17,6 +17,7 @@ public final class ObjectStorage {
 
   private final List<String> etcdPrefixes;
   private final Function<KeyValue, ByteString> decrypt;
+  private final List<ByteString> roots;
   private final List<ByteString> clocks;
   private final List<ByteString> namespaces;
   private final List<ByteString> definitions;
@@ -25,6 +26,7 @@ public final class ObjectStorage {
   private ObjectStorage(List<String> etcdPrefixes, Function<KeyValue, ByteString> decrypt) {
     this.etcdPrefixes = etcdPrefixes;
     this.decrypt = decrypt;
+    this.roots = etcdPrefixes.stream().map(ByteString::copyFromUtf8).toList();
     this.clocks = folders("leases/kube-system");
     this.namespaces = folders(KeyGroup.NAMESPACES);
     this.definitions = folders(KeyGroup.DEFINITIONS);
@@ -65,7 +67,7 @@ public final class ObjectStorage {
   }
 
   boolean isObject(ByteString key) {
-    return etcdPrefixes.stream().map(ByteString::copyFromUtf8).anyMatch(key::startsWith);
+    return isIn(key, roots);
   }
 
   /** Whether Kubernetes creates and deletes objects of this type by itself, as it does pods. */

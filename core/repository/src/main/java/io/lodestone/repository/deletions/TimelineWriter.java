@@ -125,11 +125,11 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
     ByteString key = ByteString.copyFrom(slice.toByteArray());
     Optional<Mark> mark = Optional.empty();
     if (!isOwner) {
-      mark = owners.changed(row, key, now);
+      mark = owners.changed(row, key);
     } else if (row.tombstone()) {
-      mark = owners.removed(key, now);
+      mark = owners.removed(key);
     } else {
-      owners.updated(row, key, now);
+      owners.updated(row, key);
     }
     if (selected) {
       Life life = lives.get(key).map(Life::decode).orElseGet(Life::new);
