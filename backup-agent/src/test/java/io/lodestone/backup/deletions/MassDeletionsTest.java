@@ -239,7 +239,8 @@ final class MassDeletionsTest {
 
   @Test
   void ignoresEmptyNamespaceThatGoesAtOnce() {
-    List<String> keys = List.of("/registry/namespaces/old", "/registry/serviceaccounts/old/default");
+    List<String> keys =
+        List.of("/registry/namespaces/old", "/registry/serviceaccounts/old/default");
     put(0, keys);
     mark(keys.subList(0, 1));
     pass(Duration.ofSeconds(5));

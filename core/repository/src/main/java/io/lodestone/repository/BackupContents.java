@@ -114,9 +114,15 @@ public final class BackupContents {
   /** The versions of a key with revisions in {@code (after, last]}, with values, oldest first. */
   public void history(ByteString key, long after, long last, VersionValueVisitor visitor)
       throws IOException {
+    history(KeyRange.single(key), after, last, visitor);
+  }
+
+  /** The same for all keys of a range. */
+  public void history(KeyRange keys, long after, long last, VersionValueVisitor visitor)
+      throws IOException {
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
-    recoveryPoints.newest().ifPresent(range -> range.requireKept(KeyRange.single(key)));
-    new KeyHistory(reader, log, KeyRange.single(key), last).visit(recoveryPoints, after, visitor);
+    recoveryPoints.newest().ifPresent(range -> range.requireKept(keys));
+    new KeyHistory(reader, log, keys, last).visit(recoveryPoints, after, visitor);
   }
 
   /**

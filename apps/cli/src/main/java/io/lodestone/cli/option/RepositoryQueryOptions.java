@@ -106,21 +106,13 @@ public final class RepositoryQueryOptions {
     return ask(target, storage, source -> source.toRead(wanted, target), question);
   }
 
-  /** Answers for a command that writes the objects into a cluster. */
-  public Ending askToRestore(
-      RecoveryTarget target,
-      ObjectQuery wanted,
-      KubernetesStorageOptions storage,
-      ObjectsQuery question)
-      throws IOException {
-    return ask(target, storage, source -> source.toRestore(wanted, target), question);
-  }
-
-  private interface ObjectsChoice {
+  /** Selects objects of a backup. */
+  public interface ObjectsChoice {
     SelectedObjects of(SelectedObjects.Source source) throws IOException;
   }
 
-  private Ending ask(
+  /** Answers from the objects that the command itself selects. */
+  public Ending ask(
       RecoveryTarget target,
       KubernetesStorageOptions storage,
       ObjectsChoice choice,

@@ -25,6 +25,7 @@ import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.client.Kubeconfig;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.repository.RecoveryTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,14 +128,16 @@ public final class RestoreObjectsCommand implements Callable<Ending> {
         Kubeconfig.read(
             kubeconfigFile.map(List::of).orElseGet(() -> Kubeconfig.defaultFiles(System.getenv())),
             context);
-    return query.askToRestore(
-        PointInTime.target(point), wanted, storage, selected -> restore(selected, kubeconfig));
+    RecoveryTarget target = PointInTime.target(point);
+    ApiServerClient server = ApiServerClient.connect(kubeconfig);
+    return query.ask(
+        target,
+        storage,
+        source -> ObjectRestore.select(source, wanted, target, server, overwrite),
+        selected -> run(new ObjectRestore(selected, server, overwrite, this::add)));
   }
 
-  private Ending restore(SelectedObjects selected, Kubeconfig kubeconfig)
-      throws IOException, InterruptedException {
-    ObjectRestore restore =
-        new ObjectRestore(selected, ApiServerClient.connect(kubeconfig), overwrite, this::add);
+  private Ending run(ObjectRestore restore) throws IOException, InterruptedException {
     ResultPrinter printer = new ResultPrinter(restore);
     Runner.of(command).dryRun(dryRun != DryRun.NONE).run(restore, printer);
     return printer.ending;
@@ -205,15 +208,7 @@ public final class RestoreObjectsCommand implements Callable<Ending> {
               + " --all; then repeat this command");
     }
     for (ObjectRef owner : selected.ownersWithoutContents()) {
-      first.add(
-          "this selects only "
-              + owner
-              + " itself; to restore its objects too, add --all"
-              + (point.isEmpty() && !selected.deletions().isEmpty() ? " " + AT_DELETION : ""));
-    }
-    if (point.isEmpty() && selected.deletions().isEmpty() && result.count(RestoreAction.SAME) > 0) {
-      first.add(
-          "this was the backup's newest state; for objects that were deleted, add " + AT_DELETION);
+      first.add("this selects only " + owner + " itself; to restore its objects too, add --all");
     }
     next.addAll(0, first);
   }

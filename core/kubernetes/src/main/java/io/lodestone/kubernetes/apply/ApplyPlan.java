@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.backup.Dependents;
+import io.lodestone.kubernetes.backup.Dependents.Dependent;
 import io.lodestone.kubernetes.backup.KubernetesObject;
 import io.lodestone.kubernetes.backup.OwnerReference;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.diff.Noise;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ObjectSelection;
+import io.lodestone.kubernetes.resource.ResourceType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,6 +57,7 @@ public final class ApplyPlan {
   private final ClusterObjects cluster;
   private final ObjectSelection selection;
   private final Set<List<String>> servicesWithSelector = new HashSet<>();
+  private final List<Dependent> orphans = new ArrayList<>();
   private int historiesRead;
 
   public ApplyPlan(ClusterObjects cluster, ObjectSelection selection) {
@@ -63,14 +67,37 @@ public final class ApplyPlan {
 
   /** Visits the steps in order. Returns the named objects that do not exist. */
   public List<ObjectRef> visit(Consumer<ApplyStep> visitor) throws IOException {
-    return cluster.listForRestore(
-        selection,
-        ApplyOrder::rank,
-        object -> {
-          if (!Noise.isType(object.ref().type()) || selection.namesTypeOf(object.ref())) {
-            visitor.accept(step(object));
-          }
-        });
+    Dependents dependents = new Dependents(cluster, ApplyPlan::needsItsOwner);
+    List<ObjectRef> missing =
+        cluster.listForRestore(
+            selection,
+            ApplyOrder::rank,
+            object -> {
+              if (!Noise.isType(object.ref().type()) || selection.namesTypeOf(object.ref())) {
+                visitor.accept(step(object));
+                if (cluster.undoesDeletion()) {
+                  dependents.addOwner(object);
+                }
+              }
+            });
+    for (Dependent dependent : dependents.find()) {
+      if (dependent.wasCollected()) {
+        visitor.accept(step(dependent.object()));
+      } else {
+        orphans.add(dependent);
+      }
+    }
+    return missing;
+  }
+
+  /** Returns the objects that outlived an owner which {@link #visit} has listed. */
+  List<Dependent> orphans() {
+    return List.copyOf(orphans);
+  }
+
+  /** Controllers create their pods and the like again, and adopt those that have survived. */
+  private static boolean needsItsOwner(ResourceType type) {
+    return !Noise.isType(type) && !MADE_BY_CONTROLLERS.contains(type.qualifiedName());
   }
 
   private ApplyStep step(KubernetesObject object) throws IOException {
@@ -98,7 +125,7 @@ public final class ApplyPlan {
         Optional.of(manifest),
         statusIsData,
         String.join("; ", notes),
-        selection.patternOf(ref).isEmpty());
+        !cluster.undoesDeletion() && selection.patternOf(ref).isEmpty());
   }
 
   private String deletionNote(KubernetesObject object) {

@@ -5,12 +5,16 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Outcome;
 import io.lodestone.api.Shortfall;
+import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
 import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.client.ApiPath;
 import io.lodestone.kubernetes.client.ApiResponse;
 import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.client.Kubeconfig;
+import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.deletions.DeletionChoice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +38,41 @@ public record ObjectRestore(
     boolean overwrite,
     Consumer<ObjectOutcome> progress)
     implements Operation<ObjectRestorePlan, ObjectRestoreResult> {
+
+  /**
+   * Selects what a person means to restore. Without a point that is what is gone, or else the
+   * newest state. If the cluster has all of that already, it is the deletion of a part of the
+   * selection. The caller closes the result.
+   */
+  public static SelectedObjects select(
+      SelectedObjects.Source source,
+      ObjectQuery query,
+      RecoveryTarget target,
+      ApiServerClient server,
+      boolean overwrite)
+      throws IOException {
+    SelectedObjects first = source.toRestore(query, target);
+    if (!target.equals(RecoveryTarget.NEWEST)
+        || first.cluster().undoesDeletion()
+        || first.selection().isExact()) {
+      return first;
+    }
+    Optional<SelectedObjects> part = Optional.empty();
+    try {
+      ObjectRestore newest = new ObjectRestore(first, server, overwrite, outcome -> {});
+      ObjectRestoreResult expected = newest.write(newest.plan(), DryRun.CLIENT);
+      if (expected.written().isEmpty() && expected.count(RestoreAction.FAILED) == 0) {
+        part = source.before(query, DeletionChoice.UNNAMED);
+      }
+    } catch (IOException | RuntimeException e) {
+      first.close();
+      throw e;
+    }
+    if (part.isPresent()) {
+      first.close();
+    }
+    return part.orElse(first);
+  }
 
   /** Fails unless the server is the backup's cluster, or its context was named. */
   @Override

@@ -54,6 +54,7 @@ final class ObjectWriter {
     try {
       List<ObjectRef> missing = plan.visit(step -> restore(step).ifPresent(this::report));
       owners.link(this::report);
+      plan.orphans().forEach(orphan -> owners.adopt(orphan).ifPresent(this::report));
       List<ObjectRef> absent = new ArrayList<>(creator.absentOwners());
       unfinished.forEach(outcome -> absent.remove(outcome.object()));
       return new ObjectRestoreResult(counts, written, unfinished, missing, absent);

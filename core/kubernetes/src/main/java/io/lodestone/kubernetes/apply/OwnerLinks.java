@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
+import io.lodestone.kubernetes.backup.Dependents;
 import io.lodestone.kubernetes.backup.KubernetesObject;
 import io.lodestone.kubernetes.backup.OwnerReference;
 import io.lodestone.kubernetes.client.ApiPath;
@@ -12,6 +13,7 @@ import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -98,6 +100,67 @@ final class OwnerLinks {
         ? outcome
         : new ObjectOutcome(
             ref, RestoreAction.FAILED, "it exists, but without its owners: " + response.message());
+  }
+
+  /**
+   * Gives an object that outlived its owners their new uids. Returns empty if it needs none, or is
+   * no longer that object.
+   */
+  Optional<ObjectOutcome> adopt(Dependents.Dependent orphan) {
+    ObjectRef ref = orphan.object().ref();
+    String path = ApiPath.of(ref, orphan.object().json()).object();
+    ApiResponse live = server.get(path);
+    if (!live.isSuccess() && !live.isNotFound()) {
+      return Optional.of(notAdopted(ref, live));
+    }
+    JsonNode metadata = live.body().path("metadata");
+    if (!metadata.path("uid").asText().equals(orphan.object().uid()) || live.isTerminating()) {
+      return Optional.empty();
+    }
+    ObjectNode patch = JsonTrees.object();
+    ArrayNode references =
+        patch
+            .putObject("metadata")
+            .put("resourceVersion", metadata.path("resourceVersion").asText())
+            .putArray("ownerReferences");
+    metadata.path("ownerReferences").forEach(references::add);
+    List<String> regained = new ArrayList<>();
+    for (OwnerReference owner : orphan.lostOwners()) {
+      Optional<String> uid = presentUid(owner, ref.namespace());
+      if (uid.isPresent() || wouldExist.contains(owner.uid())) {
+        references.removeIf(old -> old.path("uid").asText().equals(owner.uid()));
+        if (hasRoomFor(owner, references)) {
+          references.add(
+              JsonTrees.objectAt(owner.json().deepCopy()).put("uid", uid.orElse(owner.uid())));
+          regained.add(owner.toString());
+        }
+      }
+    }
+    if (regained.isEmpty()) {
+      return Optional.empty();
+    }
+    ApiResponse response = dryRun == DryRun.NONE ? server.patch(path, patch) : live;
+    String note = "it belongs to " + String.join(" and ", regained) + " again";
+    return Optional.of(
+        response.isSuccess()
+            ? new ObjectOutcome(ref, RestoreAction.OVERWRITTEN, note)
+            : notAdopted(ref, response));
+  }
+
+  /** An object that has found another controller meanwhile stays with it. */
+  private static boolean hasRoomFor(OwnerReference owner, ArrayNode references) {
+    return references
+        .valueStream()
+        .map(OwnerReference::new)
+        .noneMatch(
+            other ->
+                other.toString().equals(owner.toString())
+                    || (other.isController() && owner.isController()));
+  }
+
+  private static ObjectOutcome notAdopted(ObjectRef ref, ApiResponse refusal) {
+    return new ObjectOutcome(
+        ref, RestoreAction.FAILED, "it cannot get its owners back: " + refusal.message());
   }
 
   private Optional<String> presentUid(OwnerReference reference, String namespace) {

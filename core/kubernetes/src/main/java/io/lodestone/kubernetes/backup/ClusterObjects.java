@@ -12,7 +12,9 @@ import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ObjectSelection;
 import io.lodestone.kubernetes.resource.ObjectSelection.ObjectPattern;
 import io.lodestone.kubernetes.resource.ResourceType;
+import io.lodestone.repository.BackupContents.VersionValueVisitor;
 import io.lodestone.repository.BackupState;
+import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.EntryCursor;
 import io.lodestone.revisions.spill.SpillingMap;
@@ -25,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -39,7 +43,11 @@ public final class ClusterObjects implements AutoCloseable {
   private final StoredDefinitions definitions;
   private final ObjectReader reader;
 
-  ClusterObjects(KubernetesBackup backup, BackupState state) {
+  /** If present, only its keys are restored. */
+  private final Optional<StateBeforeDeletion> undo;
+
+  ClusterObjects(KubernetesBackup backup, BackupState state, Optional<StateBeforeDeletion> undo) {
+    this.undo = undo;
     this.backup = backup;
     this.state = state;
     this.layout = backup.layout();
@@ -56,6 +64,11 @@ public final class ClusterObjects implements AutoCloseable {
 
   public BackupState state() {
     return state;
+  }
+
+  /** Whether a restore of these objects undoes a deletion, rather than going back to a point. */
+  public boolean undoesDeletion() {
+    return undo.filter(set -> !set.deletions().isEmpty()).isPresent();
   }
 
   public KeyLayout layout() {
@@ -143,16 +156,45 @@ public final class ClusterObjects implements AutoCloseable {
 
   /**
    * Like {@link #list}, in the order of a rank, and with custom resources in their stored version,
-   * so that no field is pruned. Adds the definitions of those whose type was not named.
+   * so that no field is pruned. An undo has only the objects of its set. At any other point, this
+   * adds the definitions of those whose type was not named.
    */
   public List<ObjectRef> listForRestore(
       ObjectSelection selection, ToIntFunction<ObjectRef> rank, ObjectVisitor visitor)
       throws IOException {
     try (SortedSelection listing = new SortedSelection(selection, rank)) {
+      listing.only = undo;
+      listing.conversions =
+          type -> definitions.of(type).map(CustomResourceDefinition::preferringStoredVersion);
       listing.collect();
-      listing.addDefinitions();
+      if (undo.isEmpty()) {
+        listing.addDefinitions();
+      }
       return listing.visit(visitor);
     }
+  }
+
+  /** Visits the wanted objects that are not in the undo's set, with their rows. */
+  void others(Predicate<ObjectRef> wanted, BiConsumer<KubernetesObject, KeyValue> visitor)
+      throws IOException {
+    state.rows(
+        layout.all(),
+        row -> {
+          Optional<ObjectRef> ref = layout.parse(row.key()).filter(wanted);
+          if (ref.isPresent() && !undo.orElseThrow().contains(row.key())) {
+            visitor.accept(readForComparison(ref.get(), row.keyValue()), row.keyValue());
+          }
+        });
+  }
+
+  /** Visits all later versions of objects, oldest first. */
+  void history(VersionValueVisitor visitor) throws IOException {
+    backup.contents().history(layout.all(), state.revision(), Long.MAX_VALUE, visitor);
+  }
+
+  /** Whether the backup has all objects, and not only those of a prefix. */
+  boolean hasAllObjects() {
+    return state.covers(layout.all());
   }
 
   @Override
@@ -168,6 +210,7 @@ public final class ClusterObjects implements AutoCloseable {
     private final Map<ByteString, ObjectRef> missing = new LinkedHashMap<>();
     private final Set<ResourceType> unnamedCustomTypes = new HashSet<>();
     private ObjectReader.DefinitionLookup conversions = definitions::of;
+    private Optional<StateBeforeDeletion> only = Optional.empty();
 
     SortedSelection(ObjectSelection selection, ToIntFunction<ObjectRef> rank) {
       this.selection = selection;
@@ -191,9 +234,9 @@ public final class ClusterObjects implements AutoCloseable {
     private void offer(RevisionRecord row) throws IOException {
       Optional<ObjectRef> ref =
           layout.parse(row.key()).filter(found -> selection.patternOf(found).isPresent());
-      if (ref.isPresent()) {
+      missing.remove(row.key());
+      if (ref.isPresent() && (only.isEmpty() || only.get().contains(row.key()))) {
         add(ref.get(), row.keyValue());
-        missing.remove(row.key());
         if (ref.get().type().isCustom() && !selection.namesTypeOf(ref.get())) {
           unnamedCustomTypes.add(ref.get().type());
         }
@@ -201,8 +244,6 @@ public final class ClusterObjects implements AutoCloseable {
     }
 
     void addDefinitions() throws IOException {
-      conversions =
-          type -> definitions.of(type).map(CustomResourceDefinition::preferringStoredVersion);
       for (ResourceType type : unnamedCustomTypes) {
         Optional<KeyValue> row = definitions.row(type.qualifiedName());
         if (row.isPresent()) {

@@ -30,7 +30,7 @@ public record KubernetesBackup(BackupContents contents, KeyLayout layout, Storag
 
   /** The objects at one revision of this backup; the caller closes them. */
   public ClusterObjects at(BackupState state) {
-    return new ClusterObjects(this, state);
+    return new ClusterObjects(this, state, Optional.empty());
   }
 
   /** A tracker for the versions of one key. */

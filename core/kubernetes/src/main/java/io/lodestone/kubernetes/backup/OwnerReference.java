@@ -20,7 +20,7 @@ public record OwnerReference(JsonNode json) {
     return json.path("uid").asText();
   }
 
-  boolean isController() {
+  public boolean isController() {
     return json.path("controller").asBoolean();
   }
 

@@ -36,7 +36,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The objects that a query selects, at the point that a person means. Before a deletion, that is
- * the deletion of these objects, whatever else was deleted since. Confined to one thread.
+ * the deletion of these objects, whatever else was deleted since, and only those that it took are
+ * restored. Confined to one thread.
  */
 public final class SelectedObjects implements AutoCloseable {
   private final Lineage lineage;
@@ -87,7 +88,8 @@ public final class SelectedObjects implements AutoCloseable {
       RepositorySource point = resolver.toRestore(target);
       if (target.equals(RecoveryTarget.NEWEST)) {
         try (SelectedObjects newest = at(point, query)) {
-          found = search(query, newest, DeletionChoice.LAST, part -> isGone(part, newest.cluster));
+          found =
+              search(query, newest, DeletionChoice.UNNAMED, part -> isGone(part, newest.cluster));
         }
       }
       return found.isPresent() ? found.get() : at(point, query);
@@ -124,10 +126,9 @@ public final class SelectedObjects implements AutoCloseable {
     private Optional<SelectedObjects> search(
         ObjectQuery query, SelectedObjects known, DeletionChoice choice, PartTest isDeleted)
         throws IOException {
-      List<ObjectPattern> definitions = lostDefinitions(known.selection);
       List<DeletionScope> deleted = new ArrayList<>();
       List<DeletionScope> present = new ArrayList<>();
-      for (Part part : scopes().parts(known.selection.and(definitions))) {
+      for (Part part : scopes().parts(known.selection)) {
         (isDeleted.test(part) ? deleted : present).add(scopes().scope(part));
       }
       Optional<StateBeforeDeletion> found =
@@ -137,30 +138,11 @@ public final class SelectedObjects implements AutoCloseable {
       }
       try {
         StateBeforeDeletion state = found.get();
-        return Optional.of(
-            open(state.lineage(), state.contents(), state.state(), query, definitions, found));
+        return Optional.of(open(state.lineage(), state.contents(), state.state(), query, found));
       } catch (IOException | RuntimeException e) {
         found.get().close();
         throw e;
       }
-    }
-
-    /** Objects cannot come back without their CRD. */
-    private List<ObjectPattern> lostDefinitions(ObjectSelection selection) throws IOException {
-      List<ObjectPattern> lost = new ArrayList<>();
-      for (ObjectPattern pattern : selection.patterns()) {
-        Optional<ObjectRef> definition =
-            pattern.type().filter(ResourceType::isCustom).map(ResourceType::definition);
-        if (definition.isPresent()
-            && !selection.named().contains(definition.get())
-            && !repository
-                .contents(resolver.current(), spool)
-                .newest()
-                .has(layout.key(definition.get()))) {
-          lost.add(ObjectPattern.of(definition.get()));
-        }
-      }
-      return lost.stream().distinct().toList();
     }
 
     /** A namespace or CRD counts as gone as soon as Kubernetes has begun to delete it. */
@@ -174,11 +156,7 @@ public final class SelectedObjects implements AutoCloseable {
               .orElse(part.objects());
       AtomicBoolean exists = new AtomicBoolean();
       List<ObjectRef> missing =
-          newest.list(
-              named,
-              object ->
-                  exists.compareAndSet(
-                      false, !object.json().path("metadata").hasNonNull("deletionTimestamp")));
+          newest.list(named, object -> exists.compareAndSet(false, !object.isTerminating()));
       return !missing.isEmpty() || !exists.get();
     }
 
@@ -186,7 +164,7 @@ public final class SelectedObjects implements AutoCloseable {
       BackupContents contents = repository.contents(point.lineage(), spool);
       BackupState state =
           point.until().isPresent() ? contents.at(point.until().getAsLong()) : contents.newest();
-      return open(point.lineage(), contents, state, query, List.of(), Optional.empty());
+      return open(point.lineage(), contents, state, query, Optional.empty());
     }
 
     private SelectedObjects open(
@@ -194,13 +172,12 @@ public final class SelectedObjects implements AutoCloseable {
         BackupContents contents,
         BackupState state,
         ObjectQuery query,
-        List<ObjectPattern> more,
         Optional<StateBeforeDeletion> deleted)
         throws IOException {
-      ClusterObjects cluster = new KubernetesBackup(contents, layout, codec).at(state);
+      ClusterObjects cluster =
+          new ClusterObjects(new KubernetesBackup(contents, layout, codec), state, deleted);
       try {
-        return new SelectedObjects(
-            lineage, cluster, query.resolve(cluster.customTypes()).and(more), deleted);
+        return new SelectedObjects(lineage, cluster, query.resolve(cluster.customTypes()), deleted);
       } catch (IOException | RuntimeException e) {
         cluster.close();
         throw e;
@@ -220,7 +197,10 @@ public final class SelectedObjects implements AutoCloseable {
     boolean test(Part part) throws IOException;
   }
 
-  /** The query that selects what a deletion has taken; empty unless it took objects. */
+  /**
+   * A query that has all objects of a deletion, whose undo narrows it; empty unless it took
+   * objects.
+   */
   public static Optional<ObjectQuery> queryFor(Deletion deletion, KeyLayout layout) {
     Optional<KeyGroup> objects =
         deletion.objects().filter(group -> group.etcdPrefix().equals(layout.prefix()));

@@ -1,9 +1,5 @@
 package io.lodestone.repository.deletions;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.revisions.RevisionRecord;
@@ -12,12 +8,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -122,7 +121,8 @@ public final class DeclineTracker {
     }
 
     Decline toDecline(KeyGroup group) {
-      return new Decline(group, before, revision, fallen, deleted, lingering, List.copyOf(sample), prefix);
+      return new Decline(
+          group, before, revision, fallen, deleted, lingering, List.copyOf(sample), prefix);
     }
   }
 
@@ -170,7 +170,7 @@ public final class DeclineTracker {
     if (groups.isEmpty()) {
       return;
     }
-    KeyGroup narrowest = groups.get(groups.size() - 1);
+    KeyGroup narrowest = narrowest(groups);
     boolean isNamespace =
         narrowest.kind() == KeyGroup.Kind.NAMESPACE && narrowest.owner().equals(Optional.of(key));
     if (row.tombstone()) {
@@ -214,7 +214,7 @@ public final class DeclineTracker {
     }
     trim(marked);
     if (isNamespace) {
-      KeyGroup namespace = Iterables.getLast(groups);
+      KeyGroup namespace = narrowest(groups);
       Open mark = new Open(row.main() - 1, now, key);
       mark.revision = row.main();
       waiting.put(namespace, mark);
@@ -227,7 +227,7 @@ public final class DeclineTracker {
 
   /** Counts a deletion, and returns the groups for which it counts. */
   private List<KeyGroup> count(List<KeyGroup> groups, RevisionRecord row, Instant now) {
-    KeyGroup narrowest = Iterables.getLast(groups);
+    KeyGroup narrowest = narrowest(groups);
     List<KeyGroup> counted = groups;
     if (announced.contains(narrowest)) {
       counted = List.of();
@@ -244,13 +244,20 @@ public final class DeclineTracker {
 
   /** A namespace or CRD is never routine in this way, nor is what goes with one. */
   private boolean turnsOver(List<KeyGroup> groups, ByteString key) {
-    return Iterables.getLast(groups).isOfObjects()
+    return narrowest(groups).isOfObjects()
         && !ObjectStorage.DEFAULT.isOwner(key)
         && groups.stream().noneMatch(this::hasMarkedOwner);
   }
 
   private boolean hasMarkedOwner(KeyGroup group) {
-    return group.owner().filter(one -> marked.contains(one) || updates.containsKey(one)).isPresent();
+    return group
+        .owner()
+        .filter(one -> marked.contains(one) || updates.containsKey(one))
+        .isPresent();
+  }
+
+  private static KeyGroup narrowest(List<KeyGroup> groups) {
+    return groups.get(groups.size() - 1);
   }
 
   private Stream<Open> openOf(List<KeyGroup> groups) {
@@ -368,7 +375,7 @@ public final class DeclineTracker {
     List<KeyGroup> groups = row.tombstone() ? List.of() : KeyGroup.of(row.key());
     return !groups.isEmpty()
         && row.keyValue().getVersion() == 1
-        && !open.containsKey(Iterables.getLast(groups));
+        && !open.containsKey(narrowest(groups));
   }
 
   private boolean isShortLived(KeyGroup group, Instant now) {

@@ -3,6 +3,7 @@ package io.lodestone.repository.deletions;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
  */
 public final class DeletionHistory {
   private static final int MOST_LISTED = 10;
+  private static final int MOST_MARKS = 3;
 
   /** Mass deletions that are this close may be parts of one accident. */
   private static final Duration SAME_ACCIDENT = Duration.ofMinutes(10);
@@ -39,6 +41,7 @@ public final class DeletionHistory {
   private final DeletionRule rule;
   private final RecoveryPointIndex index;
   private final DeletionFinder finder;
+  private final BackupContents contents;
 
   /** The ranges after which retention has removed nothing. */
   private final List<RecoverableRange> unthinned;
@@ -84,8 +87,9 @@ public final class DeletionHistory {
     this.reports = new DeletionReports(repository, lineage);
     this.rule = reports.rule();
     this.index = repository.source(lineage).recoveryPoints();
-    this.finder =
-        new DeletionFinder(repository, lineage, Path.of(System.getProperty("java.io.tmpdir")));
+    Path spool = Path.of(System.getProperty("java.io.tmpdir"));
+    this.finder = new DeletionFinder(repository, lineage, spool);
+    this.contents = repository.contents(lineage, spool);
     this.unthinned = index.recoverable().stream().filter(index::isCompleteFrom).toList();
     this.hasPredecessor =
         new Origins(index.log()).of(lineage).flatMap(LineageOrigin::predecessor).isPresent();
@@ -153,10 +157,33 @@ public final class DeletionHistory {
       throw new AmbiguousDeletionException(
           "the log is damaged, so the last mass deletion is not known", candidates);
     }
+    if (last.start.isPresent()) {
+      requireVisibleMark(last.start.get().own(), candidates);
+    }
     if (candidates.size() > 1) {
       throw new AmbiguousDeletionException(
           "'the last mass deletion' may mean several points of this cluster", candidates);
     }
+  }
+
+  /** Going back to any but the right update gives a Terminating namespace, or loses writes. */
+  private void requireVisibleMark(Deletion deletion, List<Candidate> earlier) throws IOException {
+    List<Long> updates = OwnerMarks.possibleMarks(deletion, contents);
+    if (updates.isEmpty()) {
+      return;
+    }
+    List<Candidate> candidates = new ArrayList<>();
+    for (long update : Lists.reverse(updates.subList(1, Math.min(updates.size(), MOST_MARKS)))) {
+      String text = "before a later update of it; it may already be Terminating there";
+      candidates.add(new Candidate(lineage, Long.toString(update - 1), text));
+    }
+    candidates.addAll(earlier);
+    throw new AmbiguousDeletionException(
+        "encryption at rest hides which update began the deletion of "
+            + deletion.subject()
+            + ", which is certainly intact at revision "
+            + deletion.before(),
+        candidates);
   }
 
   private boolean isUndoneBefore(Found earlier, Found later) throws IOException {

@@ -1,6 +1,5 @@
 package io.lodestone.repository.deletions;
 
-import java.util.stream.Stream;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
@@ -10,6 +9,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Applies the agent's rule to stored changes, with the times of the log in place of the clock.

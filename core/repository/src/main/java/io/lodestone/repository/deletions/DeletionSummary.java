@@ -150,7 +150,7 @@ final class DeletionSummary {
             doubts.add(
                 "encryption at rest hides when Kubernetes began to delete "
                     + scope.storage().show(key)
-                    + ", so the start is inferred from the order of the changes"));
+                    + ", so its start is not certain"));
     return new Deletion(
         lineage,
         burst.first() - 1,

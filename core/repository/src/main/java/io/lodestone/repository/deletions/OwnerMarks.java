@@ -1,7 +1,12 @@
 package io.lodestone.repository.deletions;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.revisions.RevisionRecord;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +35,31 @@ final class OwnerMarks {
     this.storage = storage;
   }
 
+  /**
+   * If a deletion starts at a hidden mark, returns the updates that may be the real one, the oldest
+   * first. Returns none if its start is certain, as when the owner's only update led to its
+   * removal.
+   */
+  static List<Long> possibleMarks(Deletion deletion, BackupContents contents) throws IOException {
+    ObjectStorage storage = ObjectStorage.DEFAULT;
+    ByteString key = deletion.sample().get(0);
+    for (ByteString owner : storage.isOwner(key) ? List.of(key) : storage.owners(key)) {
+      List<KeyValue> rows = new ArrayList<>();
+      if (contents.newest().covers(KeyRange.single(owner))) {
+        contents.history(owner, deletion.before(), Long.MAX_VALUE, (version, row) -> rows.add(row));
+      }
+      List<Long> updates =
+          rows.stream()
+              .takeWhile(row -> row.getVersion() > 1 && storage.timestamps(row).isEmpty())
+              .map(KeyValue::getModRevision)
+              .toList();
+      if (updates.contains(deletion.before() + 1) && (updates.size() > 1 || rows.size() == 1)) {
+        return updates;
+      }
+    }
+    return List.of();
+  }
+
   /** Takes a put of a namespace or CRD. */
   void updated(RevisionRecord row, ByteString owner) {
     Optional<ObjectTimestamps> stamps = storage.timestamps(row.keyValue());
@@ -53,7 +83,8 @@ final class OwnerMarks {
     }
     List<ByteString> owners = storage.owners(key);
     if (!row.tombstone() && row.keyValue().getVersion() == 1) {
-      owners.forEach(owner -> marks.computeIfPresent(owner, (any, mark) -> mark.isHidden ? null : mark));
+      owners.forEach(
+          owner -> marks.computeIfPresent(owner, (any, mark) -> mark.isHidden ? null : mark));
     }
     return owners.stream()
         .flatMap(owner -> Stream.ofNullable(marks.get(owner)))

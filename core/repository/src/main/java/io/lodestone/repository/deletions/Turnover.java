@@ -1,6 +1,7 @@
 package io.lodestone.repository.deletions;
 
 import com.google.common.hash.BloomFilter;
+import com.google.common.hash.Funnels;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,8 +31,8 @@ final class Turnover {
   /** The least recently used first. */
   private final Map<ByteString, Folder> folders = new LinkedHashMap<>(16, 0.75f, true);
 
-  private BloomFilter<ByteString> newest = newGeneration();
-  private BloomFilter<ByteString> previous = newGeneration();
+  private BloomFilter<byte[]> newest = newGeneration();
+  private BloomFilter<byte[]> previous = newGeneration();
   private Instant newestSince = Instant.MIN;
   private int newestKeys;
 
@@ -41,14 +42,13 @@ final class Turnover {
     boolean hasNewObject;
   }
 
-  private static BloomFilter<ByteString> newGeneration() {
-    return BloomFilter.create(
-        (key, sink) -> sink.putBytes(key.toByteArray()), KEYS_PER_GENERATION, 0.001);
+  private static BloomFilter<byte[]> newGeneration() {
+    return BloomFilter.create(Funnels.byteArrayFunnel(), KEYS_PER_GENERATION, 0.001);
   }
 
   void created(ByteString key, Instant now) {
     age(now);
-    newest.put(key);
+    newest.put(key.toByteArray());
     newestKeys++;
     folders.computeIfAbsent(folderOf(key), any -> new Folder()).hasNewObject = true;
     if (folders.size() > MOST_FOLDERS) {
@@ -60,7 +60,8 @@ final class Turnover {
   boolean deleted(ByteString key, Instant now) {
     age(now);
     Folder folder = folders.get(folderOf(key));
-    if (folder == null || !(newest.mightContain(key) || previous.mightContain(key))) {
+    byte[] bytes = key.toByteArray();
+    if (folder == null || !(newest.mightContain(bytes) || previous.mightContain(bytes))) {
       return false;
     }
     if (folder.lastTurn.plus(MEMORY).isBefore(now)) {

@@ -151,6 +151,7 @@ final class DeletionFinderTest {
     }
     log.pass(300);
     log.put(SHOP, ENCRYPTED + "with a label");
+    log.put("/registry/secrets/shop/new", ENCRYPTED);
     log.pass(20);
     log.put(SETTINGS + 0, ENCRYPTED + "changed");
     long before = log.revision();
@@ -170,6 +171,39 @@ final class DeletionFinderTest {
         .containsEntry(SETTINGS + 0, ENCRYPTED + "changed");
     assertThat(found.deletion.doubts())
         .anyMatch(doubt -> doubt.contains("encryption at rest hides"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {15, 3600})
+  void listsRevisionsIfEncryptionHidesTheMarkOfNamespaceThatWaited(int seconds) throws Exception {
+    log.put(SHOP, ENCRYPTED);
+    putAll(SETTINGS, 5);
+    log.pass(300);
+    long intact = log.revision();
+    log.put(SHOP, ENCRYPTED + "marked");
+    log.pass(5);
+    log.put(SHOP, ENCRYPTED + "waits for pods");
+    log.pass(seconds);
+    deleteAll(SETTINGS, 0, 5);
+    log.delete(SHOP);
+
+    assertThat(candidates(this::wholeCluster))
+        .containsExactly(Long.toString(intact + 1), Long.toString(intact));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3600})
+  void startsWholeClusterBeforeNamespaceThatHasLostNoKeyYet(int seconds) throws Exception {
+    putAll("/routes/", 30);
+    deleteAll("/routes/", 0, 30);
+    log.pass(3600);
+    createShop(5);
+    long before = log.revision();
+    log.putObject(SHOP, true);
+    log.pass(seconds);
+
+    assertThat(wholeCluster()).isEqualTo(before);
+    assertThat(recent()).first().asString().startsWith("namespace shop");
   }
 
   @Test
