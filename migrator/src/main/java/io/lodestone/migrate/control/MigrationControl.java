@@ -122,10 +122,16 @@ public final class MigrationControl {
     try {
       clients.toSource();
     } catch (IOException | RuntimeException e) {
-      directory.recordRollbackCommand(Optional.of(FailureText.reason(e)));
+      try {
+        directory.recordRollbackCommand(Optional.of(FailureText.reason(e)));
+      } catch (IOException notRecorded) {
+        e.addSuppressed(notRecorded);
+      }
       throw e;
     }
-    directory.recordRollbackCommand(Optional.empty());
+    if (directory.failedRollbackCommand().isPresent()) {
+      directory.recordRollbackCommand(Optional.empty());
+    }
   }
 
   private boolean hasRollbackCommandFailed() throws IOException {
