@@ -200,7 +200,8 @@ final class MigrateCommandTest {
                       .send(HttpRequest.newBuilder(page).build(), BodyHandlers.ofString())
                       .body())
               .contains("lodestone_migrate_phase{phase=\"steady\"} 1");
-          JsonNode done = Cli.report("migrate", "cutover", "--config", config);
+          JsonNode done =
+              Cli.report("migrate", "cutover", "--config", config, "--accept=two-lock-holders");
           assertThat(done.path("outcome").asText()).isEqualTo("DONE");
           assertThat(done.path("proof").asText()).isEqualTo("HASH_KV");
           assertThat(done.path("phases").findValuesAsText("phase"))
