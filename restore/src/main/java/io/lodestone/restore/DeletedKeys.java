@@ -2,9 +2,9 @@ package io.lodestone.restore;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
+import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
@@ -20,25 +20,71 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides whether a restore of keys takes them from before their deletion. It does if the point is
- * one before a deletion, or if there is no point and the keys are gone. Immutable.
- *
- * @param emptyPrefixes whether a prefix without keys is wanted as it is
- * @param asked the point as a person named it
- * @param choice replaces the deletion that {@code asked} means
- * @param upTo later revisions of the backup do not count
+ * Decides whether a restore of keys undoes a deletion, and finds its set. It does if the point is
+ * one before a deletion, or if there is no point and keys are gone. Used once.
  */
 @NullMarked
-record DeletedKeys(
-    KeySelection selection,
-    boolean emptyPrefixes,
-    RecoveryTarget asked,
-    Optional<DeletionChoice> choice,
-    long upTo) {
+final class DeletedKeys {
+  private final KeySelection selection;
+  private final boolean emptyPrefixes;
+  private final RecoveryTarget asked;
+  private final Optional<DeletionChoice> choice;
+  private final long upTo;
+  private final List<ByteString> partlyPresent = new ArrayList<>();
+  private Map<ByteString, Long> newestWrites = Map.of();
+  private Optional<StateBeforeDeletion> found = Optional.empty();
+
+  /**
+   * @param emptyPrefixes whether a prefix that lacks keys is wanted as it is
+   * @param asked the point as a person named it
+   * @param choice replaces the deletion that {@code asked} means
+   * @param upTo later revisions of the backup do not count
+   */
+  DeletedKeys(
+      KeySelection selection,
+      boolean emptyPrefixes,
+      RecoveryTarget asked,
+      Optional<DeletionChoice> choice,
+      long upTo) {
+    this.selection = selection;
+    this.emptyPrefixes = emptyPrefixes;
+    this.asked = asked;
+    this.choice = choice;
+    this.upTo = upTo;
+  }
+
+  /**
+   * Returns a search that also undoes the deletion of a part of a prefix.
+   *
+   * @param writes for each of {@link #partlyPresent}, how many keys the newest state would write
+   */
+  DeletedKeys knowing(Map<ByteString, Long> writes) {
+    DeletedKeys again = new DeletedKeys(selection, emptyPrefixes, asked, choice, upTo);
+    again.newestWrites = Map.copyOf(writes);
+    return again;
+  }
+
+  /** Returns empty if the restore takes a point of the whole cluster. */
+  Optional<OpenedSource> open(Restore restore, Path spool) throws IOException {
+    return mayApply()
+        ? restore.source().openBeforeDeletion(this, restore.listener(), spool)
+        : Optional.empty();
+  }
+
+  /** The set that was opened. It is closed with its source. */
+  Optional<StateBeforeDeletion> found() {
+    return found;
+  }
+
+  /** Without a point, the prefixes that the search has taken from the newest state. */
+  List<ByteString> partlyPresent() {
+    return partlyPresent;
+  }
 
   boolean mayApply() {
     return choice.isPresent()
@@ -46,23 +92,29 @@ record DeletedKeys(
         || asked.equals(RecoveryTarget.NEWEST);
   }
 
-  /** Returns empty if the restore takes a point of the whole cluster. */
   Optional<StateBeforeDeletion> find(Repository repository, Optional<String> lineage, Path spool)
       throws IOException {
+    found = search(repository, lineage, spool);
+    return found;
+  }
+
+  private Optional<StateBeforeDeletion> search(
+      Repository repository, Optional<String> lineage, Path spool) throws IOException {
     LineageResolver resolver = repository.resolver(Clock.systemUTC()).naming(lineage);
     DeletionResolver deletions = new DeletionResolver(repository, resolver, spool);
     if (choice.isPresent()) {
-      return Optional.of(
-          deletions
-              .find(all(choice.get()))
-              .orElseThrow(
-                  () ->
-                      new LodestoneException(
-                          "the backup no longer has that deletion",
-                          "choose a revision or a time instead")));
+      return deletions.find(all(choice.get()));
     }
     if (DeletionChoice.of(asked).isPresent()) {
       return deletions.orWholeCluster(() -> deletions.find(all(DeletionChoice.of(asked).get())));
+    }
+    for (Map.Entry<ByteString, Long> writes : newestWrites.entrySet()) {
+      if (writes.getValue() > 0) {
+        deletions.requireNewestIsMeant(writes.getKey(), writes.getValue());
+      }
+    }
+    if (!newestWrites.isEmpty() && !newestWrites.containsValue(0L)) {
+      return Optional.empty();
     }
     // If nothing is gone, the restore resolves this point again, and gives its warnings.
     Lineage newest =
@@ -73,7 +125,11 @@ record DeletedKeys(
             .toRestore(RecoveryTarget.NEWEST)
             .lineage();
     BackupContents contents = repository.contents(newest, spool);
-    return deletions.find(gone(contents.at(Math.min(upTo, contents.newestRevision()))));
+    DeletedSelection gone = gone(contents.at(Math.min(upTo, contents.newestRevision())));
+    if (LaterLineages.exist(repository, newest)) {
+      partlyPresent.clear(); // The cluster has gone on elsewhere, and wants this lineage's end.
+    }
+    return deletions.find(gone);
   }
 
   private DeletedSelection all(DeletionChoice chosen) {
@@ -89,10 +145,16 @@ record DeletedKeys(
     }
     for (ByteString prefix : selection.prefixes()) {
       KeyRange below = KeyRange.prefix(prefix);
+      boolean mayBeGone = !emptyPrefixes && newest.covers(below);
       boolean isGone =
-          !emptyPrefixes && !prefix.isEmpty() && newest.covers(below) && newest.isEmpty(below);
+          mayBeGone
+              && (newestWrites.getOrDefault(prefix, 1L) == 0
+                  || (!prefix.isEmpty() && newest.isEmpty(below)));
+      if (mayBeGone && !isGone) {
+        partlyPresent.add(prefix);
+      }
       (isGone ? gone : present).add(DeletionScope.ofPrefixes(List.of(prefix)));
     }
-    return new DeletedSelection(gone, present, DeletionChoice.LAST.upTo(upTo));
+    return new DeletedSelection(gone, present, DeletionChoice.UNNAMED.upTo(upTo));
   }
 }

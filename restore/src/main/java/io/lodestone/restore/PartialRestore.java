@@ -1,25 +1,18 @@
 package io.lodestone.restore;
 
+import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.deletions.DeletionChoice;
-import io.lodestone.restore.keys.KeyRestore;
-import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
-import io.lodestone.restore.keys.SelectedKeys;
-import io.lodestone.restore.remedy.RestoreRemedy;
-import io.lodestone.restore.root.Workspace;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.files.DiskReserve;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
  * unchanged since it was compared. After a failure or an interrupt, the keys that were written
  * stay, and another run writes the rest.
  *
- * <p>A point before a deletion means the deletion of the selected keys. Without a point, a key or
- * prefix that the newest state lacks comes back as it was before its deletion. Immutable.
+ * <p>A point before a deletion means the set of selected keys that it took, and no other key.
+ * Without a point, what was deleted of a key or prefix comes back. Immutable.
  */
 @NullMarked
 public final class PartialRestore {
@@ -40,19 +33,18 @@ public final class PartialRestore {
   private final Request request;
   private final boolean namedCluster;
 
-  /** Provides a connection for the duration of some work. */
+  /** Provides a connection, and registers it if the restore has to close it. */
   @FunctionalInterface
   interface Cluster {
-    PartialRestoreResult connect(Work work) throws IOException, InterruptedException;
-  }
-
-  @FunctionalInterface
-  interface Work {
-    PartialRestoreResult on(EtcdConnection connection) throws IOException, InterruptedException;
+    EtcdConnection connect(Closer resources);
   }
 
   /** The fields of {@link DeletedKeys} that a caller can set. */
-  private record Request(RecoveryTarget asked, Optional<DeletionChoice> choice, long upTo) {}
+  record Request(RecoveryTarget asked, Optional<DeletionChoice> choice, long upTo) {
+    DeletedKeys of(KeySelection selection, KeyRestoreRules rules) {
+      return new DeletedKeys(selection, rules.deleteExtra(), asked, choice, upTo);
+    }
+  }
 
   PartialRestore(Restore restore, KeySelection selection, Cluster cluster) {
     this(
@@ -83,11 +75,11 @@ public final class PartialRestore {
   }
 
   static Cluster connectingTo(ClientOptions options) {
-    return work -> {
-      try (EtcdConnection connection = EtcdConnection.open(options)) {
-        long unused = connection.clusterId(); // fails before the source is read, if nobody answers
-        return work.on(connection);
-      }
+    return resources -> {
+      EtcdConnection connection = EtcdConnection.open(options);
+      resources.<Closeable>register(connection::close);
+      long unused = connection.clusterId(); // fails before the source is read, if nobody answers
+      return connection;
     };
   }
 
@@ -98,8 +90,8 @@ public final class PartialRestore {
   }
 
   /**
-   * For an address that nobody has chosen for this restore, such as a saved one. Rules that
-   * overwrite or delete are then refused, unless the source is known to be that cluster's backup.
+   * For an address that nobody has chosen for this restore, such as a saved one. A backup of
+   * another cluster is then refused. Any other source may only create keys.
    */
   public PartialRestore assumingOwnCluster() {
     return new PartialRestore(
@@ -132,97 +124,61 @@ public final class PartialRestore {
         restore, selection, cluster, rules, spoolDirectory, located, namedCluster);
   }
 
+  /** Returns this restore in steps, with a proof. The caller closes it. */
+  public KeysOperation operation() {
+    return new KeysOperation(this);
+  }
+
   /** Returns the result that {@link #run} would have now, and changes nothing. */
   public PartialRestoreResult plan() throws IOException, InterruptedException {
-    return compare(KeyRestore::plan);
+    try (KeysOperation operation = operation()) {
+      return operation.plan().expected();
+    }
   }
 
-  /** Compares the keys with the cluster's, and writes the differences that the rules allow. */
+  /**
+   * Compares the keys with the cluster's, and writes the differences that the rules allow. The
+   * result counts the keys that were left; {@link #operation} also names them.
+   */
   @CanIgnoreReturnValue
   public PartialRestoreResult run() throws IOException, InterruptedException {
-    return compare(this::execute);
-  }
-
-  private KeyRestoreReport execute(KeyRestore keys) {
-    try {
-      return keys.execute();
-    } catch (RuntimeException e) {
-      restore.listener().brokeOff(keys.written());
-      throw e;
+    try (KeysOperation operation = operation()) {
+      return operation.run(operation.planWithoutComparing(), Consent.NONE).result();
     }
   }
 
-  private PartialRestoreResult compare(Function<KeyRestore, KeyRestoreReport> step)
-      throws IOException, InterruptedException {
-    DiskReserve.Release reserve = DiskReserve.release();
-    try (reserve;
-        Workspace work = Workspace.temporary(spoolDirectory, "keys")) {
-      return Interrupts.checked(
-          () -> cluster.connect(connection -> compare(connection, work.path(), step)));
-    }
+  /** Opens the whole selection at the point. The newest state is that of the located end. */
+  OpenedSource openAtPoint() throws IOException, InterruptedException {
+    boolean isLocated =
+        request.upTo < Long.MAX_VALUE && request.asked.equals(RecoveryTarget.NEWEST);
+    return (isLocated ? restore.at(request.upTo) : restore).open(Optional.empty());
   }
 
-  private PartialRestoreResult compare(
-      EtcdConnection connection, Path work, Function<KeyRestore, KeyRestoreReport> step)
-      throws IOException, InterruptedException {
-    RestoreListener listener = restore.listener();
-    OpenedSource opened = open(work);
-    Optional<BackupPoint> point = opened.point();
-    try (SelectedKeys selected = select(opened, connection, work.resolve("selected"))) {
-      if (restore.point().revision().isEmpty() && restore.point().time().isEmpty()) {
-        point
-            .flatMap(BackupPoint::tail)
-            .flatMap(tail -> tail.describeLag(Instant.now()))
-            .ifPresent(listener::warning);
-      }
-      selected.requireAll(rules.deleteExtra());
-      listener.keysCompared(0);
-      KeyRestore keys =
-          new KeyRestore(selected, connection, rules, listener::keyDiffers, listener::keysCompared);
-      // Keys that changed during their deletion have later revisions than the point.
-      long revision = point.map(BackupPoint::revision).orElse(Long.MAX_VALUE);
-      return new PartialRestoreResult(
-          Math.min(revision, selected.revision()), selected.at(), step.apply(keys));
-    }
+  Restore restore() {
+    return restore;
   }
 
-  private OpenedSource open(Path work) throws IOException, InterruptedException {
-    DeletedKeys keys =
-        new DeletedKeys(
-            selection, rules.deleteExtra(), request.asked, request.choice, request.upTo);
-    Optional<OpenedSource> deleted =
-        keys.mayApply()
-            ? restore.source().openBeforeDeletion(keys, restore.listener(), work)
-            : Optional.empty();
-    return deleted.isPresent() ? deleted.get() : restore.open(Optional.empty());
+  KeySelection selection() {
+    return selection;
   }
 
-  /** Only a repository says whose backup it is. */
-  private void requireOwnCluster(EtcdConnection connection, Optional<BackupPoint> point)
-      throws IOException {
-    if (point.isPresent()
-        && restore.source() instanceof BackupRepository repository
-        && repository.isBackupOf(connection, point.get())) {
-      return;
-    }
-    throw new LodestoneException(
-            "the source is not known to be a backup of the cluster at "
-                + connection.endpoints()
-                + ", so no key is overwritten or deleted there",
-            "if you mean this cluster, name its endpoints")
-        .remediedBy(RestoreRemedy.NAME_ENDPOINTS);
+  Cluster cluster() {
+    return cluster;
   }
 
-  private SelectedKeys select(OpenedSource opened, EtcdConnection connection, Path directory)
-      throws IOException, InterruptedException {
-    try (opened;
-        RevisionStream source =
-            rules.grantLeases() ? opened.withLeases(restore.leaseRules()) : opened) {
-      if (!namedCluster && (rules.overwrite() || rules.deleteExtra())) {
-        requireOwnCluster(connection, opened.point());
-      }
-      restore.listener().opened(opened.point());
-      return Interrupts.checked(() -> SelectedKeys.read(source, selection, directory, rows -> {}));
-    }
+  KeyRestoreRules rules() {
+    return rules;
+  }
+
+  Path spoolDirectory() {
+    return spoolDirectory;
+  }
+
+  Request search() {
+    return request;
+  }
+
+  boolean namedCluster() {
+    return namedCluster;
   }
 }

@@ -186,7 +186,7 @@ public final class Restore {
 
     /** Uses this connection, which the caller closes. */
     public PartialRestore into(EtcdConnection cluster) {
-      return new PartialRestore(restore, selection, work -> work.on(cluster));
+      return new PartialRestore(restore, selection, resources -> cluster);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Keeps as many names of the keys that differ as a status has room for. Confined to one thread. */
 final class KeyNameSample {
@@ -34,10 +35,14 @@ final class KeyNameSample {
   KeyNames byResult(EtcdRestoreSpec.IntoKeys options) {
     return new KeyNames(
         of(Kind.MISSING),
-        options.overwrite() ? of(Kind.CHANGED) : List.of(),
-        options.deleteExtra() ? of(Kind.EXTRA) : List.of(),
+        written(Kind.UNDONE, options.overwrite() ? of(Kind.CHANGED) : List.of()),
+        written(Kind.ADDED, options.deleteExtra() ? of(Kind.EXTRA) : List.of()),
         options.overwrite() ? List.of() : of(Kind.CHANGED),
         of(Kind.LEASED));
+  }
+
+  private List<String> written(Kind undone, List<String> others) {
+    return Stream.concat(of(undone).stream(), others.stream()).limit(KeyNames.MAX).toList();
   }
 
   private List<String> of(Kind kind) {

@@ -25,7 +25,7 @@ import java.util.Optional;
  * keys in that cluster.
  */
 final class ClusterKeys {
-  private static final int KEYS_PER_READ = 64;
+  static final int KEYS_PER_READ = 64;
   private static final long BYTES_PER_READ = 1 << 20;
   private static final int MAX_ANSWER_BYTES = 8 << 20;
 

@@ -21,6 +21,10 @@ public record KeyDifference(Kind kind, ByteString key, long selectedRevision, lo
     /** Only the cluster has the key. */
     EXTRA,
     /** The key was attached to a lease in the source, and leases are not restored. */
-    LEASED
+    LEASED,
+    /** The cluster still has the value that the undone revisions wrote. */
+    UNDONE,
+    /** The undone revisions created the key, and it has not changed since. */
+    ADDED
   }
 }

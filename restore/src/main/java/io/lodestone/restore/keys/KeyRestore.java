@@ -9,6 +9,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
 import io.lodestone.restore.keys.KeyDifference.Kind;
 import io.lodestone.restore.remedy.RestoreRemedy;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +59,8 @@ public final class KeyRestore {
 
   /** The result that {@link #execute} would have now; changes nothing. */
   public KeyRestoreReport plan() {
-    return compareAll();
+    compareAll((difference, source) -> {});
+    return report();
   }
 
   /**
@@ -67,8 +69,15 @@ public final class KeyRestore {
    * #written} until then stay written.
    */
   public KeyRestoreReport execute() {
-    writes = Optional.of(new GuardedKeyWrites(liveKeys.connection()));
-    return compareAll();
+    GuardedKeyWrites guarded = new GuardedKeyWrites(liveKeys.connection());
+    writes = Optional.of(guarded);
+    compareAll(
+        (difference, source) ->
+            source.ifPresentOrElse(
+                row -> guarded.put(difference, row.getValue(), leaseFor(row)),
+                () -> guarded.delete(difference)));
+    guarded.flush();
+    return report();
   }
 
   /** How many keys the cluster has acknowledged so far, the deleted ones included. */
@@ -76,44 +85,57 @@ public final class KeyRestore {
     return writes.map(GuardedKeyWrites::held).orElse(0L);
   }
 
-  private KeyRestoreReport compareAll() {
+  /**
+   * Takes a difference that the rules allow, with the row to put; without one, the key is to go.
+   */
+  private interface Change {
+    void make(KeyDifference difference, Optional<KeyValue> source);
+  }
+
+  private void compareAll(Change change) {
     for (List<KeyValue> page = selected.after(Optional.empty());
         !page.isEmpty();
         page = selected.after(Optional.of(page.get(page.size() - 1).getKey()))) {
-      compare(page);
+      compare(page, change);
       progress.accept(count);
     }
-    selected.selection().targetPrefixes().forEach(this::compareExtra);
-    writes.ifPresent(GuardedKeyWrites::flush);
-    return report();
+    if (selected.undone().isPresent()) {
+      compareAdded(selected.undone().get(), change);
+    } else {
+      selected.selection().targetPrefixes().forEach(prefix -> compareExtra(prefix, change));
+    }
   }
 
-  private void compare(List<KeyValue> page) {
+  private void compare(List<KeyValue> page, Change change) {
     for (List<KeyValue> part : ClusterKeys.parts(page)) {
       Optional<Map<ByteString, KeyValue>> now =
           liveKeys.get(part.stream().map(kv -> selected.selection().renamed(kv.getKey())).toList());
       if (now.isPresent()) {
-        part.forEach(kv -> compare(kv, now.get()));
+        part.forEach(kv -> compare(kv, now.get(), change));
       } else {
         // The cluster's values are much larger than those in the backup.
-        part.forEach(kv -> compare(List.of(kv)));
+        part.forEach(kv -> compare(List.of(kv), change));
       }
     }
   }
 
-  private void compare(KeyValue source, Map<ByteString, KeyValue> now) {
+  private void compare(KeyValue source, Map<ByteString, KeyValue> now, Change change) {
     count++;
     ByteString name = requireUnique(source.getKey());
     Optional<KeyValue> there = Optional.ofNullable(now.get(name));
     if (source.getLease() != 0 && !rules.grantLeases()) {
       differs(new KeyDifference(Kind.LEASED, name, source.getModRevision(), revision(there)));
     } else if (there.isEmpty()) {
-      restore(new KeyDifference(Kind.MISSING, name, source.getModRevision(), 0), source);
+      restore(new KeyDifference(Kind.MISSING, name, source.getModRevision(), 0), source, change);
     } else if (there.get().getValue().equals(source.getValue())) {
       same++;
     } else {
+      Kind kind =
+          selected.undone().filter(set -> set.wrote(there.get())).isPresent()
+              ? Kind.UNDONE
+              : Kind.CHANGED;
       restore(
-          new KeyDifference(Kind.CHANGED, name, source.getModRevision(), revision(there)), source);
+          new KeyDifference(kind, name, source.getModRevision(), revision(there)), source, change);
     }
   }
 
@@ -140,9 +162,48 @@ public final class KeyRestore {
     return "'" + KeyText.of(key) + "'";
   }
 
-  private void restore(KeyDifference difference, KeyValue source) {
-    if (differs(difference) && writes.isPresent()) {
-      writes.get().put(difference, source.getValue(), leaseFor(source));
+  private void restore(KeyDifference difference, KeyValue source, Change change) {
+    if (differs(difference)) {
+      change.make(difference, Optional.of(source));
+    }
+  }
+
+  /**
+   * Reports the keys that the undone revisions created. One that was written since counts as
+   * changed.
+   */
+  private void compareAdded(UndoneKeys undone, Change change) {
+    List<ByteString> part = new ArrayList<>();
+    undone.forEachWritten(
+        key -> {
+          if (selected.get(key).isEmpty() && selected.selection().renamed(key).equals(key)) {
+            part.add(key);
+          }
+          if (part.size() == ClusterKeys.KEYS_PER_READ) {
+            compareAdded(part, undone, change);
+            part.clear();
+          }
+        });
+    compareAdded(part, undone, change);
+  }
+
+  private void compareAdded(List<ByteString> keys, UndoneKeys undone, Change change) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    Optional<Map<ByteString, KeyValue>> now = liveKeys.get(keys);
+    if (now.isEmpty()) {
+      keys.forEach(key -> compareAdded(List.of(key), undone, change));
+      return;
+    }
+    count += keys.size();
+    same += keys.size() - now.get().size();
+    for (KeyValue there : now.get().values()) {
+      Kind kind = undone.wrote(there) || rules.overwrite() ? Kind.ADDED : Kind.CHANGED;
+      KeyDifference added = new KeyDifference(kind, there.getKey(), 0, there.getModRevision());
+      if (differs(added)) {
+        change.make(added, Optional.empty());
+      }
     }
   }
 
@@ -176,15 +237,15 @@ public final class KeyRestore {
    * Reports the keys below a prefix that have no counterpart in the source, and deletes them if
    * that is allowed.
    */
-  private void compareExtra(ByteString prefix) {
+  private void compareExtra(ByteString prefix, Change change) {
     PagedRange pages = liveKeys.below(prefix);
     while (pages.hasNext()) {
       for (KeyValue there : pages.next(0).getKvsList()) {
         if (isExtra(there.getKey())) {
           KeyDifference extra =
               new KeyDifference(Kind.EXTRA, there.getKey(), 0, there.getModRevision());
-          if (differs(extra) && writes.isPresent()) {
-            writes.get().delete(extra);
+          if (differs(extra)) {
+            change.make(extra, Optional.empty());
           }
         }
       }
@@ -203,8 +264,8 @@ public final class KeyRestore {
         count,
         same,
         written(Kind.MISSING),
-        written(Kind.CHANGED),
-        written(Kind.EXTRA),
+        written(Kind.CHANGED) + written(Kind.UNDONE),
+        written(Kind.EXTRA) + written(Kind.ADDED),
         left.getOrDefault(Kind.CHANGED, 0L),
         left.getOrDefault(Kind.EXTRA, 0L),
         left.getOrDefault(Kind.LEASED, 0L),

@@ -19,7 +19,7 @@ public record KeyRestoreRules(boolean overwrite, boolean deleteExtra, boolean gr
   /** Whether a restore writes a key that differs in this way. */
   public boolean allow(Kind kind) {
     return switch (kind) {
-      case MISSING -> true;
+      case MISSING, UNDONE, ADDED -> true;
       case CHANGED -> overwrite;
       case EXTRA -> deleteExtra;
       case LEASED -> false;

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +47,7 @@ public final class SelectedKeys implements AutoCloseable {
   private final EngineView view;
   private final int pageKeys;
   private final KeySelection selection;
+  private final Optional<UndoneKeys> undone;
   private final Map<Long, Long> ttls;
   private final Instant at;
   private final SimilarKeys nearest;
@@ -55,6 +55,7 @@ public final class SelectedKeys implements AutoCloseable {
   private SelectedKeys(
       Engine engine,
       KeySelection selection,
+      Optional<UndoneKeys> undone,
       Map<Long, Long> ttls,
       Instant at,
       SimilarKeys nearest,
@@ -64,6 +65,7 @@ public final class SelectedKeys implements AutoCloseable {
     this.engine = engine;
     this.view = engine.view();
     this.selection = selection;
+    this.undone = undone;
     this.ttls = ttls;
     this.at = at;
   }
@@ -72,12 +74,12 @@ public final class SelectedKeys implements AutoCloseable {
    * Reads {@code stream} to its end; the caller closes it.
    *
    * @param directory must not exist; needs as much space as the selected keys and their history
-   * @param progress called regularly with the number of rows read
+   * @param undone if present, only the selected keys of this set are read
    */
   public static SelectedKeys read(
-      RevisionStream stream, KeySelection selection, Path directory, LongConsumer progress)
+      RevisionStream stream, KeySelection selection, Optional<UndoneKeys> undone, Path directory)
       throws IOException, InterruptedException {
-    Reading reading = new Reading(selection, directory, progress);
+    Reading reading = new Reading(selection, undone, directory);
     try {
       reading.all(stream);
     } finally {
@@ -86,6 +88,7 @@ public final class SelectedKeys implements AutoCloseable {
     return new SelectedKeys(
         Engine.open(directory, EngineOptions.DEFAULT),
         selection,
+        undone,
         reading.ttls,
         reading.at,
         reading.nearest,
@@ -133,6 +136,10 @@ public final class SelectedKeys implements AutoCloseable {
     return view.range(first).getKvsCount() == 0;
   }
 
+  Optional<UndoneKeys> undone() {
+    return undone;
+  }
+
   KeySelection selection() {
     return selection;
   }
@@ -171,25 +178,24 @@ public final class SelectedKeys implements AutoCloseable {
 
   /** Turns base and tail into one base that has the selected rows only. */
   private static final class Reading implements AutoCloseable {
-    private static final int REPORT_EVERY = 1 << 14;
 
     private final KeySelection selection;
     private final SimilarKeys nearest;
     private final Path directory;
-    private final LongConsumer progress;
+    private final Optional<UndoneKeys> undone;
     private final Map<Long, Long> ttls = new HashMap<>();
     private Optional<EngineSink> sink = Optional.empty();
     private Optional<BaseStart> base = Optional.empty();
     private Instant at = Instant.EPOCH;
     private long revision;
-    private long rows;
+
     private int largestRowBytes = 1;
 
-    private Reading(KeySelection selection, Path directory, LongConsumer progress) {
+    private Reading(KeySelection selection, Optional<UndoneKeys> undone, Path directory) {
       this.selection = selection;
       this.nearest = new SimilarKeys(selection);
       this.directory = directory;
-      this.progress = progress;
+      this.undone = undone;
     }
 
     private void all(RevisionStream stream) throws IOException, InterruptedException {
@@ -227,10 +233,7 @@ public final class SelectedKeys implements AutoCloseable {
      * revision.
      */
     private void take(RevisionRecord row) throws IOException {
-      if (++rows % REPORT_EVERY == 0) {
-        progress.accept(rows);
-      }
-      if (selection.contains(row.key())) {
+      if (selection.contains(row.key()) && (undone.isEmpty() || undone.get().contains(row.key()))) {
         largestRowBytes = Math.max(largestRowBytes, row.value().size());
         sink.orElseThrow().acceptAhead(row);
       } else {

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,7 +85,7 @@ final class KeyRestoreTest {
     try (RevisionStream stream =
         SnapshotFileSource.verified(snapshot()).openAtBase(Reason.INITIAL)) {
       return SelectedKeys.read(
-          stream, selection, folder.resolve("selected-" + selections++), rows -> {});
+          stream, selection, Optional.empty(), folder.resolve("selected-" + selections++));
     }
   }
 

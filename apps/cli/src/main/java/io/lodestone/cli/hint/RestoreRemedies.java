@@ -15,6 +15,8 @@ final class RestoreRemedies {
     return switch (remedy) {
       case READ_MEMBER_DIRECTORY -> "--from-member-dir";
       case WRITE_ALL_MEMBERS -> "omit --name to write all of them";
+      case RESTORE_LEASED_KEYS -> "--with-leases";
+      case OVERWRITE_KEYS -> "--overwrite";
       case SKIP_LEASED_KEYS -> "omit --with-leases";
       case CHOOSE_POINT -> "choose it with --at";
       case NAME_AGE_IDENTITY -> "--age-identity or LODESTONE_AGE_IDENTITY";

@@ -36,6 +36,8 @@ record KeysReport(KeyRestoreReport done, KeyRestoreRules rules, boolean dryRun) 
           case MISSING -> "created";
           case CHANGED -> allowed ? "overwritten" : "kept: it has another value (see --overwrite)";
           case EXTRA -> allowed ? "deleted" : "kept: it is not in the backup";
+          case UNDONE -> "set back";
+          case ADDED -> "deleted";
           case LEASED -> "skipped: it had a lease (see --with-leases)";
         };
     if (dryRun) {

@@ -1,6 +1,7 @@
 package io.lodestone.cli.restore;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Outcome;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -8,9 +9,12 @@ import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Presenter;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.operator.client.StatefulSetRestore;
-import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.KeysOperation;
+import io.lodestone.restore.KeysPlan;
 import io.lodestone.restore.PartialRestore;
 import io.lodestone.restore.PartialRestoreResult;
 import io.lodestone.restore.keys.KeyDifference;
@@ -42,7 +46,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Restores selected keys into a running cluster.",
-      "Without a point, a key or prefix that is gone comes back as it was before its deletion.",
+      "Without a point, what was deleted of the keys or prefixes comes back.",
       "By default it only creates missing keys. Each write succeeds only if the key"
           + " has not changed",
       "since it was compared. If the command is interrupted, run it again. For"
@@ -130,9 +134,15 @@ public final class RestoreKeysCommand implements Callable<Ending> {
   @Override
   public Ending call() throws IOException, InterruptedException {
     Optional<String> misuse = statefulSet.isGiven() ? source.point().misuse() : source.misuse();
-    if (misuse.isEmpty() && keys.isEmpty() && prefixes.isEmpty()) {
+    if (misuse.isEmpty()
+        && keys.isEmpty()
+        && prefixes.isEmpty()
+        && source.point().target().undo().isEmpty()) {
       misuse =
           Optional.of("no keys are selected: specify keys or --prefix; '--prefix=' means all keys");
+    }
+    if (statefulSet.isGiven() && source.point().target().undo().isPresent()) {
+      misuse = Optional.of("with --statefulset, name a revision or the last deletion");
     }
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
@@ -140,22 +150,16 @@ public final class RestoreKeysCommand implements Callable<Ending> {
     if (statefulSet.isGiven()) {
       return restoreIntoStatefulSet();
     }
-    List<KeyDifference> shown = new ArrayList<>();
-    PartialRestoreResult result;
-    try (Display display = new Display(shown)) {
-      PartialRestore restore = restore(display);
-      result = dryRun ? restore.plan() : restore.run();
+    try (Display display = new Display();
+        KeysOperation operation = restore(display).operation()) {
+      return Runner.of(command).dryRun(dryRun).run(operation, display);
     }
-    output.print(report(result, shown));
-    if (output.isTable()
-        && source.repository().isPresent()
-        && source.point().target().equals(RecoveryTarget.NEWEST)
-        && result.keys().same() == result.keys().selected()) {
-      output.println(
-          "next:  no key of the backup's newest state was missing; for keys that were deleted, add "
-              + RestoreObjectsCommand.AT_DELETION);
-    }
-    return Ending.COMPLETE;
+  }
+
+  /** An undo names its own keys, which a selection only narrows. */
+  private KeySelection selection() {
+    boolean all = keys.isEmpty() && prefixes.isEmpty();
+    return new KeySelection(keys, all ? List.of(ByteString.EMPTY) : prefixes, renames);
   }
 
   private Ending restoreIntoStatefulSet() throws IOException, InterruptedException {
@@ -181,11 +185,15 @@ public final class RestoreKeysCommand implements Callable<Ending> {
                 statefulSet.repository(source.repository(), keyset.address()),
                 lineage.named(),
                 source.point().target()),
-            new KeySelection(keys, prefixes, renames),
+            selection(),
             rules(),
             show,
             output);
-    return statefulSet.run(dryRun ? restore::printManifests : restore::run);
+    return statefulSet.run(
+        client ->
+            dryRun
+                ? restore.printManifests(client)
+                : Runner.of(command).run(restore.operation(client), restore::print));
   }
 
   private PartialRestore restore(Display display) throws IOException {
@@ -193,7 +201,7 @@ public final class RestoreKeysCommand implements Callable<Ending> {
         source
             .toRestore(lineage, keyset)
             .reportingTo(display)
-            .keys(new KeySelection(keys, prefixes, renames))
+            .keys(selection())
             .into(cluster.toClientOptions())
             .withRules(rules());
     PartialRestore guarded = cluster.namesTarget() ? restore : restore.assumingOwnCluster();
@@ -205,12 +213,31 @@ public final class RestoreKeysCommand implements Callable<Ending> {
   }
 
   /** Shows the rows that are read, then the keys that are compared. Collects the differences. */
-  private final class Display extends RestoreDisplay {
-    private final List<KeyDifference> shown;
+  private final class Display extends RestoreDisplay
+      implements Presenter<KeysPlan, PartialRestoreResult> {
+    private final List<KeyDifference> shown = new ArrayList<>();
+    private boolean planned;
 
-    Display(List<KeyDifference> shown) {
+    Display() {
       super(command);
-      this.shown = shown;
+    }
+
+    @Override
+    public void showPlan(KeysPlan plan) {
+      planned = true;
+    }
+
+    @Override
+    public void printDryRun(KeysPlan plan) throws IOException {
+      close();
+      output.print(report(plan.expected(), shown));
+    }
+
+    @Override
+    public void printOutcome(KeysPlan plan, Outcome<PartialRestoreResult> outcome)
+        throws IOException {
+      close();
+      output.print(report(outcome.result(), shown).shortfalls(outcome.shortfalls()));
     }
 
     @Override
@@ -226,7 +253,8 @@ public final class RestoreKeysCommand implements Callable<Ending> {
     @Override
     public void keysCompared(long compared) {
       if (compared == 0) {
-        beginBar(dryRun ? "compared" : "restored", " keys", 1);
+        shown.clear();
+        beginBar(planned ? "restored" : "compared", " keys", 1);
       }
       show(compared);
     }

@@ -1,6 +1,12 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Outcome;
+import io.lodestone.api.Plan;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.cli.option.StatefulSetOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
@@ -44,7 +50,38 @@ record StatefulSetKeys(
     return Ending.COMPLETE;
   }
 
-  Ending run(StatefulSetClient client) throws IOException, InterruptedException {
+  /**
+   * The operator's Job runs the {@code KeysOperation}, and reports its shortfalls in the status.
+   */
+  Operation<Plan, RestoreResource> operation(StatefulSetClient client) {
+    return new Operation<>() {
+      @Override
+      public Plan plan() {
+        return new Plan.Simple(new Target.Named("StatefulSet", client.name().toString()));
+      }
+
+      @Override
+      public RestoreResource act(Plan plan, Consent consent)
+          throws IOException, InterruptedException {
+        return submit(client);
+      }
+
+      @Override
+      public List<Shortfall> prove(Plan plan, RestoreResource ended) {
+        long raced = counts(ended.getStatus()).raced();
+        return raced == 0
+            ? List.of()
+            : List.of(new Shortfall(raced + " keys changed during the restore", "restore again"));
+      }
+    };
+  }
+
+  void print(Plan plan, Outcome<RestoreResource> outcome) throws IOException {
+    output.print(report(outcome.result().getStatus()).shortfalls(outcome.shortfalls()));
+  }
+
+  private RestoreResource submit(StatefulSetClient client)
+      throws IOException, InterruptedException {
     SubmittedRestore submitted =
         StatefulSetRestore.of(client, source).submit(spec(target.canAsk()));
     RestoreResource result = submitted.awaitEnd();
@@ -55,8 +92,7 @@ record StatefulSetKeys(
       submitted.confirm(result);
       result = submitted.awaitEnd();
     }
-    output.print(report(result.getStatus()));
-    return Ending.COMPLETE;
+    return result;
   }
 
   private EtcdRestoreSpec.IntoKeys spec(boolean dryRun) {

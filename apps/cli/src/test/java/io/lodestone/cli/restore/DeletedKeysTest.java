@@ -238,13 +238,49 @@ final class DeletedKeysTest {
   }
 
   @Test
-  void suggestsPointIfNothingIsMissingFromNewestState() {
+  void bringsBackDeletedPartOfPrefix() {
     fill("/apisix/", 3);
+    Map<String, String> expected = read("/apisix/");
     delete(pick("/apisix/"));
     agent.catchUp();
 
-    assertThat(restore("--prefix", "/apisix/").out())
-        .contains("add --at 'before the last deletion'");
+    restore("--prefix", "/apisix/");
+
+    assertThat(read("/apisix/")).isEqualTo(expected);
+  }
+
+  @Test
+  void listsNewestStateAndDeletionIfBackupHasOnlyHalfOfIt() throws Exception {
+    fill("/apisix/", 20);
+    List<String> routes = List.copyOf(read("/apisix/routes/").keySet());
+    long first = revision() + 1;
+    routes.subList(0, 10).forEach(this::delete);
+    agent.catchUp();
+    agent.merge();
+    routes.subList(10, 20).forEach(this::delete);
+
+    Cli.Outcome outcome = Cli.run(arguments("--prefix", "/apisix/"));
+
+    assertThat(outcome.exitCode()).isEqualTo(1);
+    assertThat(outcome.err()).contains("newest state, with 10 keys", "before deletion " + first);
+    assertThat(read("/apisix/routes/")).isEmpty();
+  }
+
+  @Test
+  void takesNewestStateIfBackupHasNotSeenTheDeletion() throws Exception {
+    fill("/apisix/", 20);
+    delete(pick("/apisix/")); // on purpose
+    Map<String, String> expected = read("/apisix/");
+    agent.catchUp();
+    agent.merge();
+    deletePrefix("/apisix/routes/");
+
+    restore("--prefix", "/apisix/");
+    Cli.Outcome repeated = Cli.run(arguments("--prefix", "/apisix/"));
+
+    assertThat(repeated.err()).contains("the backup is behind", "before deletion ");
+
+    assertThat(read("/apisix/")).isEqualTo(expected);
   }
 
   private Cli.Outcome restore(String... more) {

@@ -65,8 +65,10 @@ final class RestoreKeysCommandTest {
 
       assertThat(Cli.run(with(restore, "--dry-run", "--overwrite")).succeeded().out())
           .contains("/app/a  would be created\n", "/app/b  would be overwritten\n");
-      assertThat(Cli.run(restore).succeeded().out())
-          .contains("/app/a  created\n", "/app/b  kept: it has another value");
+      Cli.Outcome kept = Cli.run(restore);
+      assertThat(kept.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+      assertThat(kept.err()).contains("1 key kept with a newer value: /app/b", "--overwrite");
+      assertThat(kept.out()).contains("/app/a  created\n", "/app/b  kept: it has another value");
       assertThat(cluster.etcdctl("get", "--prefix", "/"))
           .isEqualTo("/app/a\nsecond\n/app/b\nnewer\n");
       Cli.report(with(restore, "--overwrite", "--rename", "/app/=/old/"));

@@ -177,6 +177,8 @@ final class RestorePrefixAction implements Action {
       case MISSING -> "created";
       case CHANGED -> rules.overwrite() ? "overwritten" : "kept";
       case EXTRA -> rules.deleteExtra() ? "deleted" : "kept";
+      case UNDONE -> "set back";
+      case ADDED -> "deleted";
       case LEASED -> "skipped";
     };
   }

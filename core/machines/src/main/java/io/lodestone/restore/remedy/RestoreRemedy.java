@@ -10,6 +10,10 @@ public enum RestoreRemedy implements Remedy {
   WRITE_ALL_MEMBERS,
   /** Leave out the keys that were attached to leases. */
   SKIP_LEASED_KEYS,
+  /** Restore the keys that were attached to leases too. */
+  RESTORE_LEASED_KEYS,
+  /** Replace the values that the cluster has now. */
+  OVERWRITE_KEYS,
   /** Name another revision or time. */
   CHOOSE_POINT,
 

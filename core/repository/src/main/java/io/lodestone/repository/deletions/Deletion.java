@@ -84,6 +84,12 @@ public record Deletion(
     return (capturedLate ? "at or before " : "at ") + Quantities.timeAndAge(at, now);
   }
 
+  /** Offers this deletion as a choice. The remark ends its description. */
+  public AmbiguousDeletionException.Candidate toCandidate(String remark) {
+    return new AmbiguousDeletionException.Candidate(
+        lineage, undo().toString(), subject() + ", deleted " + when(Instant.now()) + remark);
+  }
+
   /** Names the first keys, as in "a, b, c and 4 more". */
   static String list(List<String> first, long keys) {
     return String.join(", ", first)

@@ -4,7 +4,6 @@ import io.lodestone.repository.Undo;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
 import io.lodestone.repository.deletions.DeletionChoice.Phrase;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,13 +118,7 @@ final class DeletionChooser {
     listed.sort(Comparator.comparingLong(DeletionSummary::last).reversed());
     List<Candidate> candidates = new ArrayList<>();
     for (DeletionSummary one : listed) {
-      Deletion deletion = window.describe(one);
-      String state = one.missing() == 0 ? ", back already" : "";
-      candidates.add(
-          new Candidate(
-              deletion.lineage(),
-              deletion.undo().toString(),
-              deletion.subject() + ", deleted " + deletion.when(Instant.now()) + state));
+      candidates.add(window.describe(one).toCandidate(one.missing() == 0 ? ", back already" : ""));
     }
     if (earliest != listed.get(0)) {
       Undo all = Undo.ofDeletions(earliest.burst().first(), listed.get(0).last());

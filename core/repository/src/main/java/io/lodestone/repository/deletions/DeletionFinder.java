@@ -35,7 +35,7 @@ import java.util.Set;
  * certain. Memory does not grow with the keys. Confined to one thread.
  */
 public final class DeletionFinder {
-  private static final long FIRST_WINDOW = 20_000;
+  static final long FIRST_WINDOW = 20_000;
   private static final int WINDOW_GROWTH = 16;
 
   private final Repository repository;

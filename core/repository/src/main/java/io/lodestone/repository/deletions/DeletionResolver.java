@@ -1,15 +1,20 @@
 package io.lodestone.repository.deletions;
 
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.Undo;
+import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +25,8 @@ import java.util.Optional;
  * @param spool the folder for temporary files
  */
 public record DeletionResolver(Repository repository, LineageResolver resolver, Path spool) {
+
+  private static final int MOST_RIVALS = 8;
 
   /** A search of the log. */
   public interface Search<T> {
@@ -59,6 +66,39 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while the log was read");
+    }
+  }
+
+  /**
+   * Fails if a prefix has recently lost about as many keys in the backup as the cluster lacks of
+   * the backup's newest state. A person who names no point may then mean either.
+   */
+  public void requireNewestIsMeant(ByteString prefix, long lacking) throws IOException {
+    Lineage lineage = resolver.current();
+    List<Candidate> candidates = new ArrayList<>();
+    long newest = repository.contents(lineage, spool).newestRevision();
+    candidates.add(
+        new Candidate(
+            lineage,
+            Long.toString(newest),
+            "the backup's newest state, with " + Quantities.count(lacking, "key") + " to write"));
+    try {
+      for (Deletion deletion :
+          new DeletionFinder(repository, lineage, spool)
+              .recent(prefix, ObjectStorage.DEFAULT, DeletionFinder.FIRST_WINDOW, MOST_RIVALS)) {
+        if (2 * deletion.keys() >= lacking) {
+          candidates.add(deletion.toCandidate(""));
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the log was read");
+    }
+    if (candidates.size() > 1) {
+      throw new AmbiguousDeletionException(
+          "the cluster differs from the backup's newest state, which has itself lost keys below "
+              + KeyText.of(prefix),
+          candidates);
     }
   }
 

@@ -30,6 +30,7 @@ public final class StateBeforeDeletion implements AutoCloseable {
   private final KeyOverlay overlay;
   private final DeletedSelection selection;
   private final List<Deletion> deletions = new ArrayList<>();
+  private final List<DeletionScope> present = new ArrayList<>();
   private long revision;
 
   private StateBeforeDeletion(
@@ -81,14 +82,17 @@ public final class StateBeforeDeletion implements AutoCloseable {
         deletions.add(found.get());
         points.put(scope, found.get().before());
         done.add(scope);
+      } else if (selection.choice().undo().isEmpty()) {
+        present.add(scope);
       }
     }
+    present.addAll(selection.present());
     if (deletions.isEmpty()) {
       return false;
     }
     deletions.sort(Comparator.comparingLong(Deletion::before));
     revision = deletions.get(0).before();
-    for (DeletionScope scope : selection.present()) {
+    for (DeletionScope scope : present) {
       points.put(scope, Math.min(selection.choice().upTo(), contents.newestRevision()));
     }
     done.clear();
@@ -153,11 +157,20 @@ public final class StateBeforeDeletion implements AutoCloseable {
     return revision;
   }
 
-  /** Whether a key is in the set, or is among those that are wanted in their newest state. */
+  /** Whether a key is in the set, or in a scope without a deletion, which has its newest state. */
   public boolean contains(ByteString key) throws IOException {
-    return selection.present().stream().anyMatch(scope -> scope.contains(key))
+    return present.stream().anyMatch(scope -> scope.contains(key))
         || (selection.deleted().stream().anyMatch(scope -> scope.contains(key))
             && keys.contains(key));
+  }
+
+  public boolean isOfChanges() {
+    return deletions.isEmpty();
+  }
+
+  /** Whether the {@link Deletion#undo} of its only deletion names all of it. */
+  public boolean isOfOneDeletion() {
+    return deletions.size() == 1 && present.isEmpty();
   }
 
   /** For an undo of changes, whether a cluster's row is still the one that they wrote. */
