@@ -2,9 +2,12 @@ package io.lodestone.cli.careless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.cli.Cli;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The repository and keyset that a command is given: mostly the saved ones, and sometimes those of
@@ -41,9 +44,11 @@ record Aim(Machine machine, Backup backup, Path savedKeyset, String options) {
 
   /** Checks a command that has called the backup good. */
   void assertKeysetOpens() {
-    assertThat(backup.keysets())
-        .as("the keysets of a backup that has passed")
-        .contains(savedKeyset);
+    if (!backup.promises().isEmpty()) {
+      assertThat(backup.keysets())
+          .as("the keysets of a backup that has passed")
+          .contains(savedKeyset);
+    }
   }
 
   /** Runs a command, and checks that a refusal has left the repository as it was. */
@@ -51,17 +56,28 @@ record Aim(Machine machine, Backup backup, Path savedKeyset, String options) {
   Result type(Site site, String command, String... more) throws Exception {
     Map<Path, String> before = backup.files();
     Result result = site.shell().type(machine, command + " " + options + " --output json", more);
-    boolean agentWrites =
-        site.agents().keySet().stream().anyMatch(at -> at.backup().equals(backup));
-    if (result.refused() && !agentWrites) {
+    if (result.refused() && !site.hasAgent(backup)) {
       assertThat(backup.files()).as("the repository after a refusal").isEqualTo(before);
     }
     return result;
   }
 
-  /** A lineage keeps the keyset with which it began, whichever one a later command was given. */
-  void promise(Site site, String lineage, long revision, boolean marked) {
-    Path keyset = backup.keysetOf(lineage).orElse(savedKeyset);
-    backup.promise(new Backup.Promise(site.ownerOf(lineage), lineage, revision, keyset, marked));
+  /** Records that a command has called a revision restorable with this keyset. */
+  void promise(Site site, String lineage, long revision) {
+    backup.promise(
+        new Backup.Promise(site.ownerOf(lineage), lineage, revision, savedKeyset, false));
+  }
+
+  /** Describes the lineage that these options select, if they select one. */
+  Optional<JsonNode> describe(Site site) throws Exception {
+    Cli.Outcome outcome = site.shell().askOn(machine, "backup describe --output json " + options);
+    return outcome.out().isEmpty() ? Optional.empty() : Optional.of(outcome.json());
+  }
+
+  long lastRevisionOf(Site site, String lineage) throws Exception {
+    Cli.Outcome outcome =
+        site.shell()
+            .askOn(machine, "backup describe --output json --lineage " + lineage + " " + options);
+    return outcome.json().path("lastRevision").asLong();
   }
 }

@@ -58,8 +58,10 @@ final class Backup {
     return keysets.values();
   }
 
-  Optional<Path> keysetOf(String lineage) {
-    return Optional.ofNullable(keysets.get(lineage));
+  /** Adds a point to a lineage that has had a promise, and so has a known keyset. */
+  void promiseAgain(Cluster cluster, String lineage, long revision, boolean marked) {
+    Optional.ofNullable(keysets.get(lineage))
+        .ifPresent(keyset -> promise(new Promise(cluster, lineage, revision, keyset, marked)));
   }
 
   void promise(Promise promise) {

@@ -1,6 +1,7 @@
 package io.lodestone.cli.careless;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.common.collect.Sets;
 import java.io.IOException;
@@ -23,6 +24,7 @@ final class Cluster implements AutoCloseable {
       new TreeMap<>(Map.of(1L, Map.of()));
   private final Set<Long> ids = new HashSet<>();
   private Server server;
+  private long historyFrom = 1;
 
   /** Takes over a running, empty server. */
   Cluster(String name, Server server) {
@@ -46,6 +48,7 @@ final class Cluster implements AutoCloseable {
         .as("the revision of the successor")
         .isGreaterThanOrEqualTo(revision());
     ids.add(found.clusterId());
+    historyFrom = found.revision();
     history.putIfAbsent(found.revision(), found.keys());
   }
 
@@ -103,6 +106,16 @@ final class Cluster implements AutoCloseable {
     for (long next = revision() + 1; next <= found.revision(); next++) {
       history.put(next, server.client().read(next).keys());
     }
+  }
+
+  void allowCompactionUpTo(long revision) {
+    historyFrom = Math.max(historyFrom, Math.min(revision + 1, revision()));
+  }
+
+  void assertKeepsHistory() {
+    assertThatCode(() -> server.client().read(historyFrom))
+        .as("a read of %s at revision %d, which nothing was to compact", this, historyFrom)
+        .doesNotThrowAnyException();
   }
 
   void assertUnchanged() {

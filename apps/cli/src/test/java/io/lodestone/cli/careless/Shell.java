@@ -90,6 +90,11 @@ final class Shell implements AutoCloseable {
     return run(bucketLogin(), Cli.words(line));
   }
 
+  /** Runs a command for the model, with the settings of a machine. */
+  Cli.Outcome askOn(Machine machine, String line) throws Exception {
+    return run(variables(machine), Cli.words(line));
+  }
+
   /** Starts a process, which ends with this shell at the latest. */
   ChildProcess start(Machine machine, String line, String... more) throws IOException {
     Path log = folder.resolve("process-" + processes.size() + ".log");

@@ -73,7 +73,8 @@ final class Site implements AutoCloseable {
           .outcome()
           .succeeded();
       machine.saveKeyset();
-      promise(machine, backup, Iterables.getOnlyElement(backup.lineages()), cluster.revision());
+      Aim.saved(machine)
+          .promise(this, Iterables.getOnlyElement(backup.lineages()), cluster.revision());
     }
   }
 
@@ -155,10 +156,8 @@ final class Site implements AutoCloseable {
         .isIn(clustersIn(backup).stream().map(source -> source.keysAt(revision)).toList());
   }
 
-  /** Records that a command on {@code machine} has called a revision restorable. */
-  void promise(Machine machine, Backup backup, String lineage, long revision) {
-    backup.promise(
-        new Backup.Promise(ownerOf(lineage), lineage, revision, machine.savedKeyset(), false));
+  boolean hasAgent(Backup backup) {
+    return agents.keySet().stream().anyMatch(machine -> machine.backup().equals(backup));
   }
 
   Path newPath(String kind) {
@@ -196,6 +195,7 @@ final class Site implements AutoCloseable {
   void check(int step) throws Exception {
     for (Cluster cluster : clusters) {
       cluster.assertUnchanged();
+      cluster.assertKeepsHistory();
       cluster.server().assertGuarded();
     }
     for (Backup backup : backups) {
