@@ -1,6 +1,5 @@
 package io.lodestone.console.action;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Lineage;
@@ -53,26 +52,18 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
     StringBuilder warnings = new StringBuilder();
-    DrillReport report =
+    RepositoryDrill drill =
         new RepositoryDrill(
                 cluster.repository(),
                 spoolDirectory,
                 Optional.empty(),
                 rows -> runner.progress(Formats.count(rows, "row") + " restored"))
             .withEtcd(cluster.backupConfig().etcdBinary())
-            .warningIfReadOnly(warning -> warnings.append(' ').append(Formats.sentence(warning)))
-            .run(lineage)
-            .report();
+            .warningIfReadOnly(warning -> warnings.append(' ').append(Formats.sentence(warning)));
+    DrillReport report = runner.run(drill.of(cluster.repository().source(lineage))).report();
     String revision = "revision " + Formats.number(report.transfer().revision());
-    if (!report.violations().isEmpty()) {
-      throw new LodestoneException(
-          "the drill of " + revision + " failed: " + String.join("; ", report.violations()),
-          "take a new base, then repeat the drill");
-    }
     if (!report.proved()) {
-      throw new LodestoneException(
-          "the data restored at " + revision + " does not match what was backed up",
-          "take a new base; 'lodestone restore drill' shows the differences");
+      return "The drill did not pass at " + revision + ".";
     }
     return "The drill passed at "
         + revision
