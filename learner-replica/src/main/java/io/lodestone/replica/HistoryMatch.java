@@ -26,7 +26,7 @@ enum HistoryMatch {
     if (revision == 1) {
       return SAME;
     }
-    Optional<RevisionRecord> ours = lastChange(copy);
+    Optional<RevisionRecord> ours = isCompactedAtEnd(copy) ? Optional.empty() : lastChange(copy);
     boolean kept =
         repository.restorable(lineage).stream()
             .anyMatch(
@@ -39,12 +39,18 @@ enum HistoryMatch {
     return theirs.equals(ours) ? SAME : DIFFERENT;
   }
 
-  private static Optional<RevisionRecord> lastChange(Engine copy) throws IOException {
+  /** Such a compaction removes tombstones, so the revision may seem to end with another change. */
+  private static boolean isCompactedAtEnd(Engine copy) {
+    try (EngineView view = copy.view()) {
+      return view.compactRevision() >= view.revision();
+    }
+  }
+
+  /** Returns the last change of the copy's revision that no compaction has removed. */
+  static Optional<RevisionRecord> lastChange(Engine copy) throws IOException {
     Queue<RevisionRecord> last = EvictingQueue.create(1);
     try (EngineView view = copy.view()) {
-      if (view.compactRevision() < view.revision()) {
-        view.rowsFrom(view.revision()).scan(last::add);
-      }
+      view.rowsFrom(view.revision()).scan(last::add);
     }
     return Optional.ofNullable(last.peek());
   }

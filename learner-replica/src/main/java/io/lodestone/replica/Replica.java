@@ -8,21 +8,18 @@ import io.lodestone.client.FollowOptions;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.client.UserGrants;
 import io.lodestone.concurrent.RunningJob;
-import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.peer.LearnerNetwork;
 import io.lodestone.peer.PeerClient;
 import io.lodestone.peer.PeerIdentity;
 import io.lodestone.peer.PeerInbox;
 import io.lodestone.peer.PeerSocket;
-import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.server.PromotedDirectory;
 import io.lodestone.server.ReplicaServer.Identity;
 import io.lodestone.server.StartupPorts;
 import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -63,14 +60,6 @@ public final class Replica {
   private final Optional<Repository> backups;
   private final ReplicaRun run;
 
-  /**
-   * @deprecated use {@link #builder(ClientOptions)}
-   */
-  @Deprecated
-  public Replica(ReplicaOptions options) {
-    this(options, Optional.empty(), ReplicaListener.SILENT);
-  }
-
   Replica(ReplicaOptions options, Optional<Repository> backups, ReplicaListener listener) {
     this.backups = backups;
     this.run = new ReplicaRun(options.serving(), listener);
@@ -103,6 +92,8 @@ public final class Replica {
    * @throws UnavailableException if there is no copy yet and the source cannot be reached
    * @throws SourceMismatchException if the source is another cluster, or a watched source has an
    *     earlier state
+   * @throws io.lodestone.api.HarmNotAcceptedException if it would serve clients whom the source
+   *     turns away
    * @throws ReplicaRemovedException if the cluster has removed the replica as a member
    * @throws InterruptedException if the thread is interrupted; another run continues the copy
    */
@@ -124,12 +115,13 @@ public final class Replica {
       throws IOException, InterruptedException {
     try (EtcdConnection connection = EtcdConnection.open(options.source());
         ClusterUpstream source = new ClusterUpstream(connection, Clock.systemUTC())) {
+      CopyGuard guard = CopyGuard.ofReplica(connection, options.serving(), options.consent());
       directory.require(options.mode());
       Identity identity = identity(directory, connection);
       source.start();
       switch (options.mode()) {
-        case WATCH -> watch(directory, identity, connection, source, startup);
-        case RAFT -> learn(directory, connection, source, startup);
+        case WATCH -> watch(directory, identity, connection, source, guard, startup);
+        case RAFT -> learn(directory, connection, source, guard, startup);
       }
     }
   }
@@ -160,10 +152,11 @@ public final class Replica {
       Identity identity,
       EtcdConnection connection,
       ClusterUpstream source,
+      CopyGuard guard,
       StartupPorts startup)
       throws IOException, InterruptedException {
     try (ServedEngine serving =
-            new ServedEngine(setup(identity, connection), source, startup, listener);
+            new ServedEngine(setup(identity, connection, guard), source, startup, listener);
         EarlySnapshotImport ahead = new EarlySnapshotImport()) {
       WatchFollower following =
           new WatchFollower(
@@ -172,7 +165,7 @@ public final class Replica {
               copy -> UserGrants.haveChanged(connection, copy.sideState()),
               directory,
               serving,
-              copy -> takeRestOfBackup(identity, copy, serving));
+              new RestOfBackup(backups, identity.clusterId(), serving));
       serving.control(following);
       following.resume();
       if (options.seed().isPresent()) {
@@ -188,32 +181,12 @@ public final class Replica {
     }
   }
 
-  /**
-   * The copy no longer follows its source, so the promotion goes on whatever the repository does.
-   * Returns the highest revision of all related lineages; 0 if unknown.
-   */
-  private long takeRestOfBackup(Identity identity, Engine copy, ServedEngine serving) {
-    long highest = 0;
-    try {
-      Optional<Lineage> lineage =
-          backups.isEmpty() ? Optional.empty() : backups.get().newest(identity.clusterId());
-      if (lineage.isPresent()) {
-        highest = backups.get().source(lineage.get()).usedRevisions().highest();
-        BackupReplay.drain(backups.get(), lineage.get(), copy, serving);
-      }
-    } catch (IOException | UncheckedIOException | LodestoneException e) {
-      LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("promoting without the rest of the backup");
-    }
-    return highest;
-  }
-
-  private ServedEngine.Setup setup(Identity identity, EtcdConnection connection) {
+  private ServedEngine.Setup setup(Identity identity, EtcdConnection connection, CopyGuard guard) {
     return new ServedEngine.Setup(
         options.serving(),
         () -> identity,
         options.forwards(),
+        guard,
         (engine, record) -> {
           PeriodicVerification verification = new PeriodicVerification(engine, connection, record);
           options.verifyInterval().ifPresent(verification::start);
@@ -239,6 +212,7 @@ public final class Replica {
       ReplicaDirectory directory,
       EtcdConnection connection,
       ClusterUpstream source,
+      CopyGuard guard,
       StartupPorts startup)
       throws IOException, InterruptedException {
     StoreConfig config = options.serving();
@@ -251,7 +225,7 @@ public final class Replica {
       Identity identity = new Identity(self.clusterId(), self.memberId());
       PeerInbox inbox = new PeerInbox();
       try (ServedEngine serving =
-              new ServedEngine(setup(identity, connection), source, startup, listener);
+              new ServedEngine(setup(identity, connection, guard), source, startup, listener);
           PeerQueryResponder copy = new PeerQueryResponder(serving);
           LearnerNetwork network =
               new LearnerNetwork(self, client, socket, directory.emptySpool(), inbox, copy);

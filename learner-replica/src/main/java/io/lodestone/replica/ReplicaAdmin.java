@@ -202,7 +202,7 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
             result
                 .setRole(ReplicaResponse.Role.PROMOTED)
                 .setPromotedAtRevision(done.revision())
-                .clearFault()
+                .setFault(served.faultOfPromotion())
                 .build());
   }
 

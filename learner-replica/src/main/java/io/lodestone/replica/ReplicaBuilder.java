@@ -1,6 +1,7 @@
 package io.lodestone.replica;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
@@ -43,6 +44,7 @@ public final class ReplicaBuilder {
   private boolean forwards = true;
   private Optional<Duration> verifyInterval = Optional.empty();
   private Optional<Repository> repository = Optional.empty();
+  private Consent consent = Consent.NONE;
   private ReplicaListener listener = ReplicaListener.SILENT;
 
   ReplicaBuilder(ClientOptions source) {
@@ -121,6 +123,13 @@ public final class ReplicaBuilder {
     return this;
   }
 
+  /** Accepts harms, such as serving clients whom the cluster would turn away. */
+  @CanIgnoreReturnValue
+  public ReplicaBuilder accepting(Consent harms) {
+    consent = harms;
+    return this;
+  }
+
   /** Reports progress to {@code listener}. */
   @CanIgnoreReturnValue
   public ReplicaBuilder listener(ReplicaListener listener) {
@@ -152,7 +161,8 @@ public final class ReplicaBuilder {
             forwards,
             verifyInterval,
             seed,
-            mode),
+            mode,
+            consent),
         repository,
         listener);
   }

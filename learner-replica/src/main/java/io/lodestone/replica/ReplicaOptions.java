@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.server.config.StoreConfig;
@@ -30,7 +31,8 @@ public record ReplicaOptions(
     boolean forwards,
     Optional<Duration> verifyInterval,
     Optional<Seed> seed,
-    ReplicaMode mode) {
+    ReplicaMode mode,
+    Consent consent) {
 
   /** Another place that holds the history of a cluster, for example a backup repository. */
   @FunctionalInterface

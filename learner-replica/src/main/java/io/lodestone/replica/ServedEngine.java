@@ -48,6 +48,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
       StoreConfig config,
       Supplier<Identity> identity,
       boolean forwards,
+      CopyGuard guard,
       BiFunction<Engine, VerificationMetrics, Runnable> verifier) {}
 
   /** The engine that is served, its server, and what ends its checks. */
@@ -75,6 +76,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   private volatile Optional<Served> now = Optional.empty();
   private volatile Optional<CompletableFuture<Void>> storeEnded = Optional.empty();
   private volatile long revisionOfClosed;
+  private volatile String faultOfPromotion = "";
 
   /**
    * @param startup answers health checks until there is an engine to serve
@@ -118,6 +120,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
 
   private ReplicaServer server(Engine engine, Identity identity) throws IOException {
     try {
+      setup.guard().require(engine);
       ReplicaServer server =
           new ReplicaServer(setup.config(), engine, identity, source, setup.forwards(), admin);
       record.describe(server);
@@ -126,6 +129,16 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
       engine.close();
       throw e;
     }
+  }
+
+  /** Notes that the promotion under way could not read the backup to its end. */
+  void lacksRestOfBackup(String reason) {
+    faultOfPromotion = "the rest of the backup could not be read: " + reason;
+  }
+
+  /** Returns what a promotion has left undone; empty if nothing. */
+  String faultOfPromotion() {
+    return faultOfPromotion;
   }
 
   /** Names another cluster in all further responses. */
@@ -139,6 +152,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
 
   @Override
   public void reached(long revision) {
+    now.ifPresent(served -> setup.guard().require(served.engine()));
     source.reached(revision);
     listener.reached(revision);
   }

@@ -92,6 +92,7 @@ public final class Standby {
         options.serving(),
         directory::knownIdentity,
         false,
+        CopyGuard.ofStandby(options.serving(), options.consent()),
         (engine, record) -> {
           StandbyDrill drill =
               new StandbyDrill(engine, repository, upstream, record, directory.spool());

@@ -2,6 +2,7 @@ package io.lodestone.replica;
 
 import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.Consent;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.server.config.StoreConfig;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ public final class StandbyBuilder {
   private Duration delay = Duration.ZERO;
   private Optional<RecoveryTarget> at = Optional.empty();
   private Duration verifyInterval = DEFAULT_VERIFY_INTERVAL;
+  private Consent consent = Consent.NONE;
   private ReplicaListener listener = ReplicaListener.SILENT;
 
   StandbyBuilder(Standby.RepositoryOpener repository) {
@@ -90,6 +92,13 @@ public final class StandbyBuilder {
     return this;
   }
 
+  /** Accepts harms, such as serving clients whom the cluster would turn away. */
+  @CanIgnoreReturnValue
+  public StandbyBuilder accepting(Consent harms) {
+    consent = harms;
+    return this;
+  }
+
   /** Reports progress to {@code listener}. */
   @CanIgnoreReturnValue
   public StandbyBuilder listener(ReplicaListener listener) {
@@ -107,6 +116,7 @@ public final class StandbyBuilder {
     Preconditions.checkArgument(at.isEmpty() || delay.isZero(), "one moment cannot be delayed");
     StoreConfig serving = ReplicaBuilder.serving(dataDir, listenClientUrls, flags);
     return new Standby(
-        new StandbyOptions(repository, serving, lineage, delay, at, verifyInterval), listener);
+        new StandbyOptions(repository, serving, lineage, delay, at, verifyInterval, consent),
+        listener);
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.replicapb.LeaseHolderChanges;
@@ -212,7 +213,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
       backoff.reset();
       requests.complete(waiting);
       return POLL;
-    } catch (DiskFullException | DiskReserveException e) {
+    } catch (DiskFullException | DiskReserveException | HarmNotAcceptedException e) {
       throw e;
     } catch (LodestoneException e) {
       return recover(e, waiting);
@@ -362,7 +363,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
       if (avoid(failure)) {
         return POLL;
       }
-    } catch (DiskFullException | DiskReserveException e) {
+    } catch (DiskFullException | DiskReserveException | HarmNotAcceptedException e) {
       throw e;
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       Interrupts.throwIfInterrupted(e);

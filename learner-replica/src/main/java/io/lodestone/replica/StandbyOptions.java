@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.api.Consent;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.server.config.StoreConfig;
 import java.time.Duration;
@@ -18,4 +19,5 @@ record StandbyOptions(
     Optional<String> lineage,
     Duration delay,
     Optional<RecoveryTarget> at,
-    Duration verifyInterval) {}
+    Duration verifyInterval,
+    Consent consent) {}

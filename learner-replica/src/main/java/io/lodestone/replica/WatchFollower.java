@@ -2,6 +2,7 @@ package io.lodestone.replica;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.auth.AuthStore;
+import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,12 +55,12 @@ final class WatchFollower implements SourceFollower, Promotable {
   private static final int MOST_BYTES = 256 << 10;
   private static final int MOST_ITEMS = 1000;
 
-  private final RevisionSource source;
+  private final EtcdClusterSource source;
   private final EarlySnapshotImport ahead;
   private final Predicate<AuthStore> usersChanged;
   private final ReplicaDirectory directory;
   private final ServedEngine audience;
-  private final ToLongFunction<Engine> beforePromotion;
+  private final RestOfBackup rest;
   private Optional<Path> engineDirectory = Optional.empty();
   private volatile boolean handedOver;
   private final List<StreamItem> waiting = new ArrayList<>();
@@ -80,17 +80,15 @@ final class WatchFollower implements SourceFollower, Promotable {
 
   /**
    * @param usersChanged whether the source has other users or roles than the copy
-   * @param beforePromotion gets the engine once nothing more is applied to it here, and returns the
-   *     highest revision that the source's backup knows
    */
   WatchFollower(
-      RevisionSource source,
+      EtcdClusterSource source,
       EarlySnapshotImport ahead,
       Predicate<AuthStore> usersChanged,
       ReplicaDirectory directory,
       ServedEngine audience,
-      ToLongFunction<Engine> beforePromotion) {
-    this.beforePromotion = beforePromotion;
+      RestOfBackup rest) {
+    this.rest = rest;
     this.source = source;
     this.ahead = ahead;
     this.usersChanged = usersChanged;
@@ -193,13 +191,16 @@ final class WatchFollower implements SourceFollower, Promotable {
   @Override
   public synchronized Handover handOver(boolean force) throws IOException {
     Engine copy = engine.orElseThrow();
+    if (!force) {
+      rest.requireReadable();
+    }
     if (completeBases > 0) {
       apply();
     }
     copy.discardPartialRevision();
     handedOver = true;
     stopped = true;
-    long highest = beforePromotion.applyAsLong(copy);
+    long highest = rest.applyTo(copy);
     return new Handover(engineDirectory.orElseThrow(), Math.max(highest, copy.revision()));
   }
 
@@ -238,9 +239,11 @@ final class WatchFollower implements SourceFollower, Promotable {
       ahead.into(directory.next());
       return source.openAtBase(Reason.INITIAL);
     }
+    EtcdClusterSource same =
+        HistoryMatch.lastChange(engine.get()).map(source::whichMade).orElse(source);
     return usersChanged.test(engine.get().auth())
-        ? source.openAtBase(Reason.AUTH_CHANGED)
-        : source.openAfter(engine.get().revision(), engine.get().leases().list());
+        ? same.openAtBase(Reason.AUTH_CHANGED)
+        : same.openAfter(engine.get().revision(), engine.get().leases().list());
   }
 
   private void take(StreamItem item) throws IOException {

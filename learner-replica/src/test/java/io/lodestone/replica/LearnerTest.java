@@ -9,6 +9,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
@@ -194,7 +195,7 @@ final class LearnerTest {
         awaitBase("replica", "000002");
         Keyspaces.assertEqual(source, replica.client());
       }
-      LearnerRemoval.leave(source, folder.resolve("replica"));
+      new LearnerRemoval(source, folder.resolve("replica")).run(Consent.NONE);
       try (RunningReplica replica =
           RunningReplica.learn(clientOf(cluster), folder.resolve("another"), peerPort, "http")) {
         replica.awaitRevision(source.revision());
@@ -492,12 +493,12 @@ final class LearnerTest {
       try (RunningReplica replica = learn(cluster)) {
         assertThat(replica.failure()).hasMessageContaining("the cluster has removed this replica");
       }
-      LearnerRemoval.leave(source, folder.resolve("replica"));
+      new LearnerRemoval(source, folder.resolve("replica")).run(Consent.NONE);
       put(source, "k", "later");
       try (RunningReplica replica = learn(cluster)) {
         replica.awaitRevision(source.revision());
         Keyspaces.assertEqual(source, replica.client());
-        LearnerRemoval.leave(source, folder.resolve("replica"));
+        new LearnerRemoval(source, folder.resolve("replica")).run(Consent.NONE);
         assertThat(replica.failure()).hasMessageContaining("the cluster has removed this replica");
       }
       assertThat(source.memberList()).hasSize(3);

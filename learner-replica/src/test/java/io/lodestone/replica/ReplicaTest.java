@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica of real clusters, beside its source. */
 @Tag("slow")
@@ -608,6 +610,39 @@ final class ReplicaTest {
       assertThat(failure).isInstanceOf(LodestoneException.class);
       assertThat(failure).hasMessageContaining("at revision 11");
       assertThat(((LodestoneException) failure).hint()).contains("empty data directory");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusesASourceThatPassedItsRevisionWithOtherWrites(boolean compacted) throws Exception {
+    try (EtcdCluster first = stock("3.5", 1)) {
+      try (EtcdConnection source = Keyspaces.connect(first.endpoints());
+          RunningReplica replica = RunningReplica.start(first.endpoints(), dataDir())) {
+        long revision = put(source, "k", "lost");
+        if (compacted) {
+          source.compact(revision);
+        }
+        replica.awaitRevision(revision);
+        await()
+            .until(
+                () ->
+                    !compacted
+                        || Keyspaces.hash(replica.client(), 0).getCompactRevision() == revision);
+      }
+      first.member(0).kill();
+      MoreFiles.deleteRecursively(first.member(0).dataDir());
+      first.member(0).start();
+      first.awaitReady();
+      try (EtcdConnection source = Keyspaces.connect(first.endpoints())) {
+        put(source, "k", "other");
+        put(source, "later", "v");
+      }
+      try (RunningReplica replica = RunningReplica.start(first.endpoints(), dataDir())) {
+        assertThat(replica.failure())
+            .isInstanceOf(SourceMismatchException.class)
+            .hasMessageContaining("no longer has the history");
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.proxy;
 
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.ports.config.ListenerConfig;
@@ -49,7 +50,8 @@ public record ProxyConfig(
     ClientLimit requestsInFlight,
     long maxRangeKeys,
     int prefixDepth,
-    Optional<ReloadingSecret> adminToken) {
+    Optional<ReloadingSecret> adminToken,
+    Consent consent) {
 
   /** The hosts that stand for all addresses of the machine. */
   static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
@@ -112,6 +114,7 @@ public record ProxyConfig(
     private long maxRangeKeys;
     private int prefixDepth = 2;
     private Optional<ReloadingSecret> adminToken = Optional.empty();
+    private Consent consent = Consent.NONE;
 
     private Builder(ClientOptions cluster, Path dataDir) {
       this.cluster = cluster;
@@ -204,6 +207,11 @@ public record ProxyConfig(
       return this;
     }
 
+    public Builder accepting(Consent harms) {
+      consent = harms;
+      return this;
+    }
+
     public ProxyConfig build() {
       ListenerConfig listeners =
           new ListenerConfig(
@@ -231,7 +239,8 @@ public record ProxyConfig(
           requestsInFlight,
           maxRangeKeys,
           prefixDepth,
-          adminToken);
+          adminToken,
+          consent);
     }
 
     private URI clientUrl() {

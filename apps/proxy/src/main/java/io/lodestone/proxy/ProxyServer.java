@@ -11,6 +11,7 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.WatchGrpc;
 import io.lodestone.api.v3electionpb.ElectionGrpc;
 import io.lodestone.api.v3lockpb.LockGrpc;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.MetricsScraper;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.ports.CloseStack;
@@ -85,6 +86,7 @@ public final class ProxyServer implements AutoCloseable {
 
   private final CloseStack closeables = new CloseStack();
   private final ProxyConfig config;
+  private final StrangerGuard guard;
   private final EventLoops loops;
   private final ProxyThread thread;
   private final Logins logins = new Logins();
@@ -98,7 +100,8 @@ public final class ProxyServer implements AutoCloseable {
 
   private volatile ListenUrl url;
 
-  private ProxyServer(ProxyConfig config) {
+  private ProxyServer(ProxyConfig config, StrangerGuard guard) {
+    this.guard = guard;
     this.config = config;
     int cores = Runtime.getRuntime().availableProcessors();
     this.loops =
@@ -110,13 +113,14 @@ public final class ProxyServer implements AutoCloseable {
   }
 
   /**
-   * Starts a proxy. When this returns, clients can connect; the cluster need not be reachable yet.
+   * Starts a proxy. When this returns, clients can connect; the cluster need not be reachable yet,
+   * unless {@link StrangerGuard} has to ask it.
    */
   public static ProxyServer start(ProxyConfig config) throws IOException {
     config.requireElsewhere(config.cluster().endpoints());
     UpstreamDialer.requireAnonymous(config.cluster().tls());
     Listeners.requireUsable(config.listeners());
-    ProxyServer server = new ProxyServer(config);
+    ProxyServer server = new ProxyServer(config, new StrangerGuard(config));
     try {
       server.open();
       return server;
@@ -128,10 +132,12 @@ public final class ProxyServer implements AutoCloseable {
 
   private void open() throws IOException {
     SwitchFile switchFile = new SwitchFile(config.dataDir(), config.cluster().endpoints());
+    List<Endpoint> endpoints = switchFile.read();
+    guard.check(config.cluster().withEndpoints(endpoints));
     ExecutorService blocking = blockingThreads();
     Upstream upstream =
         new Upstream(
-            switchFile.read(),
+            endpoints,
             new UpstreamDialer(config.cluster(), config.dial(), loops, thread, responseMemory),
             thread,
             logins);
@@ -178,6 +184,7 @@ public final class ProxyServer implements AutoCloseable {
     watches.start();
     listen(services, blocking, upstream);
     startTimers(new EndpointSync(upstream, ownCalls));
+    guard.watch(upstream, thread);
     config
         .resolver()
         .ifPresent(
@@ -306,6 +313,11 @@ public final class ProxyServer implements AutoCloseable {
 
   private void onProxyThread(Runnable task) {
     CompletableFuture.runAsync(task, thread).join();
+  }
+
+  /** Fails once the proxy must be closed, since it has begun to serve strangers. */
+  public CompletableFuture<Void> refusal() {
+    return guard.refusal();
   }
 
   /** The URL for clients, with the actual port. */

@@ -6,6 +6,7 @@ import io.lodestone.client.follow.ClusterStatePoller;
 import io.lodestone.client.follow.PolledClusterState;
 import io.lodestone.client.follow.ResumingWatcher;
 import io.lodestone.client.spool.Spool;
+import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -42,13 +43,14 @@ public final class EtcdClusterSource implements RevisionSource {
   private final FollowOptions options;
   private final Clock clock;
   private final Optional<Runnable> authListener;
+  private final Optional<RevisionRecord> knownChange;
 
   /**
    * @param connection the caller closes it, after the streams
    */
   public EtcdClusterSource(
       EtcdConnection connection, SnapshotDecoder decoder, FollowOptions options, Clock clock) {
-    this(connection, decoder, options, clock, Optional.empty());
+    this(connection, decoder, options, clock, Optional.empty(), Optional.empty());
   }
 
   private EtcdClusterSource(
@@ -56,7 +58,9 @@ public final class EtcdClusterSource implements RevisionSource {
       SnapshotDecoder decoder,
       FollowOptions options,
       Clock clock,
-      Optional<Runnable> authListener) {
+      Optional<Runnable> authListener,
+      Optional<RevisionRecord> knownChange) {
+    this.knownChange = knownChange;
     this.authListener = authListener;
     this.connection = connection;
     this.decoder = decoder;
@@ -69,7 +73,17 @@ public final class EtcdClusterSource implements RevisionSource {
    * streams then call {@code listener}, on one of their threads, and continue without a base.
    */
   public EtcdClusterSource reportingAuthChangesTo(Runnable listener) {
-    return new EtcdClusterSource(connection, decoder, options, clock, Optional.of(listener));
+    return new EtcdClusterSource(
+        connection, decoder, options, clock, Optional.of(listener), knownChange);
+  }
+
+  /**
+   * The same source for a reader that holds this change. If the cluster has not made it, now or at
+   * a later connection, a stream continues with a base whose reason is {@link Reason#DIVERGED}.
+   */
+  public EtcdClusterSource whichMade(RevisionRecord change) {
+    return new EtcdClusterSource(
+        connection, decoder, options, clock, authListener, Optional.of(change));
   }
 
   /** Fails at once if the cluster cannot be reached or denies access. */
@@ -108,6 +122,7 @@ public final class EtcdClusterSource implements RevisionSource {
     ResumingWatcher watcher =
         new ResumingWatcher(
             connection, options, clock, scratch, spool, polled, side, base, position);
+    knownChange.ifPresent(watcher::expect);
     String name = "cluster-" + Long.toHexString(connection.clusterId());
     ClusterRevisionStream stream =
         new ClusterRevisionStream(scratch, spool, decoder, watcher, side, name, position);

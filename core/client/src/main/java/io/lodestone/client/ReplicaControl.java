@@ -3,6 +3,7 @@ package io.lodestone.client;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Target;
 import io.lodestone.api.replicapb.CompareHoldersRequest;
 import io.lodestone.api.replicapb.LeaseHolderChanges;
 import io.lodestone.api.replicapb.PauseRequest;
@@ -82,6 +83,11 @@ public final class ReplicaControl {
    */
   public ReplicaControl withoutLeasedKeys() {
     return new ReplicaControl(replica, true);
+  }
+
+  /** Names the replica for a plan. */
+  public Target target() {
+    return new Target.Named("replica", endpoint.toString());
   }
 
   /** Returns the state; empty if the server is no replica, or one of an older release. */

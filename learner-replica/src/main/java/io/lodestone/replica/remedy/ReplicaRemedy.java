@@ -18,6 +18,8 @@ public enum ReplicaRemedy implements Remedy {
   LEAVE,
   /** Name another repository for the first base, or none. */
   REPOSITORY,
+  /** Serve the copy with TLS, to clients with a certificate. */
+  CLIENT_CERTIFICATES,
   /** Promote the replica although its source answers. */
   FORCE_PROMOTION
 }

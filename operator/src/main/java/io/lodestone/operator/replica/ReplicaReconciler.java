@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.lodestone.api.Harm;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.PodAdmission;
@@ -239,6 +240,9 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
           cluster.files().containsKey(AccessSettings.AUTHORITY)
               ? cluster.files().get(AccessSettings.AUTHORITY)
               : references.secrets().require(secret, "ca.crt"));
+    } else {
+      // A standby cannot see in the backup that this cluster demands no certificate either.
+      values.put("accept", Harm.Kind.LOST_AUTHENTICATION.label());
     }
     return new AccessSettings(values, files);
   }

@@ -1,12 +1,15 @@
 package io.lodestone.operator.replica;
 
+import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.QuorumProbe;
 import io.lodestone.client.ReplicaControl;
+import io.lodestone.client.ReplicaPromotion;
 import io.lodestone.client.ReplicaState;
 import io.lodestone.operator.crd.EtcdReplicaSpec;
 import io.lodestone.repository.RecoveryTarget;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +42,7 @@ record ReplicaSteering(
    */
   record Result(boolean promoted, Optional<Long> revision) {}
 
-  Result applyTo(List<ClientOptions> copies) throws InterruptedException {
+  Result applyTo(List<ClientOptions> copies) throws IOException, InterruptedException {
     Result result = new Result(false, rolledTo);
     for (ClientOptions options : copies) {
       try (EtcdConnection copy = EtcdConnection.open(options)) {
@@ -49,7 +52,8 @@ record ReplicaSteering(
     return result;
   }
 
-  private Result applyTo(ReplicaControl copy, Optional<Long> revision) throws InterruptedException {
+  private Result applyTo(ReplicaControl copy, Optional<Long> revision)
+      throws IOException, InterruptedException {
     Optional<ReplicaState> state = copy.status();
     if (state.isEmpty()) { // A promoted copy is a plain store after a restart.
       return new Result(true, Optional.empty());
@@ -90,12 +94,10 @@ record ReplicaSteering(
   }
 
   private ReplicaControl.Promotion promote(ReplicaControl copy, EtcdReplicaSpec.PromoteSpec promote)
-      throws InterruptedException {
-    if (promote.force()) {
-      return copy.forcePromotion(promote.bumpRevision());
-    }
-    return source.isPresent()
-        ? copy.promote(new QuorumProbe(source.get()), promote.bumpRevision())
-        : copy.promoteWithoutProbe(promote.bumpRevision());
+      throws IOException, InterruptedException {
+    return new ReplicaPromotion(
+            copy, source.map(QuorumProbe::new), promote.bumpRevision(), promote.force())
+        .run(Consent.NONE)
+        .result();
   }
 }

@@ -16,6 +16,8 @@ final class ReplicaRemedies {
       case RAFT_MODE -> "--mode raft";
       case STANDBY -> "--from-repository with --follow";
       case LEAVE -> "lodestone replica leave";
+      case CLIENT_CERTIFICATES ->
+          "https in --listen-client-urls, with --cert-file, --key-file and --trusted-ca-file";
       case FORCE_PROMOTION -> "--force";
       case REPOSITORY -> "--from-repository";
     };

@@ -1,10 +1,14 @@
 package io.lodestone.cli.proxy;
 
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Target;
 import io.lodestone.api.proxypb.ProxyStatusResponse;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.ProxyAdminClient;
@@ -15,10 +19,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options of the commands that control running proxies, and the report that they print. */
 final class ProxyAdminOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
   @Mixin private final ClusterOptions proxies = new ClusterOptions();
 
   @Option(
@@ -35,9 +44,25 @@ final class ProxyAdminOptions {
     return proxies.toClientOptions(option, addresses).endpoints();
   }
 
-  /** Sends a call to each proxy of {@code --endpoints} in turn, and prints their states. */
-  Ending run(Function<ProxyAdminClient, ProxyStatusResponse> call) throws IOException {
+  /** Changes each proxy of {@code --endpoints} in turn, and prints their states. */
+  Ending change(Function<ProxyAdminClient, ProxyStatusResponse> call)
+      throws IOException, InterruptedException {
     ClientOptions options = proxies.toClientOptions();
+    Target target = new Target.Named("proxies", options.endpoints().toString());
+    return Runner.of(command)
+        .run(
+            Operation.atomic(target, () -> askEach(options, call)),
+            (plan, outcome) -> output.print(outcome.result()));
+  }
+
+  Ending printStatus() throws IOException {
+    output.print(askEach(proxies.toClientOptions(), ProxyAdminClient::status));
+    return Ending.COMPLETE;
+  }
+
+  private Report askEach(
+      ClientOptions options, Function<ProxyAdminClient, ProxyStatusResponse> call)
+      throws IOException {
     Optional<String> token = Optional.of(TextFile.secret(tokenFile, tokenFile.toString()));
     Report report = new Report();
     try {
@@ -46,13 +71,14 @@ final class ProxyAdminOptions {
           add(report, proxy, call.apply(client));
         }
       }
-    } finally {
-      // After a failure, the report shows which proxies were reached.
+    } catch (LodestoneException e) {
+      // The report shows which proxies were reached.
       if (!report.tree().isEmpty()) {
         output.print(report);
       }
+      throw e;
     }
-    return Ending.COMPLETE;
+    return report;
   }
 
   private static void add(Report report, Endpoint proxy, ProxyStatusResponse status) {

@@ -1,6 +1,8 @@
 package io.lodestone.cli.proxy;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.cli.process.Ending;
@@ -18,7 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -59,6 +62,7 @@ public final class ProxyCommand implements Callable<Ending> {
 
   @Mixin private final ProxyUpstreamOptions upstream = new ProxyUpstreamOptions();
   @Mixin private final ProxyListenOptions listening = new ProxyListenOptions();
+  @Mixin private final AcceptOption accept = new AcceptOption();
 
   @Option(
       names = "--data-dir",
@@ -170,11 +174,14 @@ public final class ProxyCommand implements Callable<Ending> {
       ProgramLogging.debug();
     }
     warnOfIgnoredFlags();
-    CountDownLatch stopped = new CountDownLatch(1);
-    program.shutdown().onStop(stopped::countDown);
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    program.shutdown().onStop(() -> stopped.complete(null));
     try (ProxyServer proxy = ProxyServer.start(config)) {
       command.commandLine().getErr().println("listening on " + proxy.url());
-      stopped.await();
+      CompletableFuture.anyOf(stopped, proxy.refusal()).get();
+    } catch (ExecutionException e) {
+      Throwables.throwIfUnchecked(e.getCause());
+      throw new IllegalStateException(e);
     }
     return Ending.COMPLETE;
   }
@@ -198,7 +205,8 @@ public final class ProxyCommand implements Callable<Ending> {
                 UsageErrors.in(
                     "--max-requests-in-flight", () -> ClientLimit.parse(requestsInFlight)))
             .maxRangeKeys(maxRangeKeys)
-            .prefixDepth(prefixDepth);
+            .prefixDepth(prefixDepth)
+            .accepting(accept.consent());
     listening.addTo(config);
     advertised.ifPresent(config::advertise);
     adminTokenFile.map(ReloadingSecret::inFile).ifPresent(config::adminToken);

@@ -33,7 +33,7 @@ public final class ProxyHoldCommand implements Callable<Ending> {
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
 
   @Override
-  public Ending call() throws IOException {
-    return proxies.run(proxy -> proxy.holdWrites(duration));
+  public Ending call() throws IOException, InterruptedException {
+    return proxies.change(proxy -> proxy.holdWrites(duration));
   }
 }

@@ -19,7 +19,7 @@ public final class ProxyReleaseCommand implements Callable<Ending> {
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
 
   @Override
-  public Ending call() throws IOException {
-    return proxies.run(ProxyAdminClient::releaseWrites);
+  public Ending call() throws IOException, InterruptedException {
+    return proxies.change(ProxyAdminClient::releaseWrites);
   }
 }

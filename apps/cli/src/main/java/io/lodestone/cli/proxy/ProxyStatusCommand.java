@@ -1,7 +1,6 @@
 package io.lodestone.cli.proxy;
 
 import io.lodestone.cli.process.Ending;
-import io.lodestone.client.ProxyAdminClient;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -22,6 +21,6 @@ public final class ProxyStatusCommand implements Callable<Ending> {
 
   @Override
   public Ending call() throws IOException {
-    return proxies.run(ProxyAdminClient::status);
+    return proxies.printStatus();
   }
 }

@@ -42,8 +42,9 @@ public final class ProxySwitchCommand implements Callable<Ending> {
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
 
   @Override
-  public Ending call() throws IOException {
+  public Ending call() throws IOException, InterruptedException {
     List<Endpoint> members = proxies.parseEndpoints("--to-endpoints", endpoints);
-    return proxies.run(proxy -> force ? proxy.forceSwitch(members) : proxy.switchCluster(members));
+    return proxies.change(
+        proxy -> force ? proxy.forceSwitch(members) : proxy.switchCluster(members));
   }
 }

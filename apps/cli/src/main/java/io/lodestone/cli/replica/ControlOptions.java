@@ -1,9 +1,11 @@
 package io.lodestone.cli.replica;
 
+import io.lodestone.api.Operation;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
@@ -37,14 +39,19 @@ final class ControlOptions {
   Ending run(Call call) throws IOException, InterruptedException {
     try (EtcdConnection standby = replica.connect(access)) {
       ReplicaControl control = new ReplicaControl(standby);
-      ReplicaState state = call.on(control);
-      Report report = ReplicaReports.of(state);
-      Optional<PromotionHolderReport> holders =
-          PromotionHolderReport.ifPaused(state, control, HOLDER_CHECK);
-      holders.ifPresent(found -> found.addTo(report));
-      output.print(report);
-      holders.ifPresent(found -> found.warnBeforePromotion(command.commandLine().getErr()));
+      return Runner.of(command)
+          .run(
+              Operation.atomic(control.target(), () -> call.on(control)),
+              (plan, outcome) -> print(outcome.result(), control));
     }
-    return Ending.COMPLETE;
+  }
+
+  private void print(ReplicaState state, ReplicaControl control) {
+    Report report = ReplicaReports.of(state);
+    Optional<PromotionHolderReport> holders =
+        PromotionHolderReport.ifPaused(state, control, HOLDER_CHECK);
+    holders.ifPresent(found -> found.addTo(report));
+    output.print(report);
+    holders.ifPresent(found -> found.warnBeforePromotion(command.commandLine().getErr()));
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.cli.replica;
 
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
@@ -88,6 +89,7 @@ public final class ReplicaCommand implements Callable<Ending>, AccessOptions {
 
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final AcceptOption accept = new AcceptOption();
 
   @Option(
       names = "--data-dir",
@@ -208,6 +210,7 @@ public final class ReplicaCommand implements Callable<Ending>, AccessOptions {
             .dataDir(dataDir)
             .listenClientUrls(listen)
             .flags(flags.toArray(String[]::new))
+            .accepting(accept.consent())
             .listener(AS_STORE);
     lineage.ifPresent(builder::lineage);
     delay.ifPresent(builder::delay);
@@ -259,6 +262,7 @@ public final class ReplicaCommand implements Callable<Ending>, AccessOptions {
             .listenClientUrls(listen)
             .flags(flags.toArray(String[]::new))
             .mode(mode)
+            .accepting(accept.consent())
             .listener(AS_STORE)
             .pollInterval(pollInterval);
     verifyInterval.ifPresent(builder::verifyInterval);

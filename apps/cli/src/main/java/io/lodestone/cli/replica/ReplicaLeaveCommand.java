@@ -4,6 +4,7 @@ import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.replica.LearnerRemoval;
 import java.io.IOException;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code replica leave}, which removes a replica that is a learner from its cluster. */
 @Command(
@@ -25,6 +28,8 @@ import picocli.CommandLine.Option;
     footer =
         "  lodestone replica leave --data-dir /var/lib/replica --endpoints 10.0.0.1:2379,10.0.0.2:2379")
 public final class ReplicaLeaveCommand implements Callable<Ending> {
+  @Spec private CommandSpec command;
+
   @Option(
       names = "--data-dir",
       required = true,
@@ -36,14 +41,16 @@ public final class ReplicaLeaveCommand implements Callable<Ending> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Ending call() throws IOException {
+  public Ending call() throws IOException, InterruptedException {
     try (EtcdConnection connection = EtcdConnection.open(source.toClientOptions())) {
-      long id = LearnerRemoval.leave(connection, dataDir);
-      output.print(
-          new Report()
-              .fact("clusterId", Long.toHexString(connection.clusterId()))
-              .fact("removedMember", Long.toHexString(id)));
-      return Ending.COMPLETE;
+      return Runner.of(command)
+          .run(
+              new LearnerRemoval(connection, dataDir),
+              (plan, outcome) ->
+                  output.print(
+                      new Report()
+                          .fact("clusterId", Long.toHexString(plan.cluster().id()))
+                          .fact("removedMember", Long.toHexString(outcome.result()))));
     }
   }
 }

@@ -11,9 +11,11 @@ import io.lodestone.cli.restore.LeaseHolderReport;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.cli.restore.RestoreSourceOptions;
 import io.lodestone.cli.restore.RestoreTargetOptions;
+import io.lodestone.cli.run.Runner;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.QuorumProbe;
 import io.lodestone.client.ReplicaControl;
+import io.lodestone.client.ReplicaPromotion;
 import io.lodestone.client.ReplicaState;
 import io.lodestone.replica.ReplicaDirectorySource;
 import io.lodestone.repository.UsedRevisions;
@@ -119,12 +121,14 @@ public final class ReplicaPromoteCommand implements Callable<Ending> {
       throw misuse(
           "--replica names a running replica and --data-dir a stopped one: give only one of them");
     }
-    output.print(replicaDir.isPresent() ? copy(replicaDir.get(), storeDir.get()) : inPlace());
+    if (replicaDir.isEmpty()) {
+      return inPlace();
+    }
+    output.print(copy(replicaDir.get(), storeDir.get()));
     return Ending.COMPLETE;
   }
 
-  private Report inPlace() throws IOException, InterruptedException {
-    ReplicaControl.Promotion promotion;
+  private Ending inPlace() throws IOException, InterruptedException {
     try (EtcdConnection running = replica.connect(source)) {
       ReplicaControl control =
           dropLeasedKeys
@@ -135,8 +139,16 @@ public final class ReplicaPromoteCommand implements Callable<Ending> {
           bumpRevision == 0 || highest == 0
               ? bumpRevision
               : bumpAbove(highest, control.status().map(ReplicaState::revision).orElse(0L));
-      promotion = force ? control.forcePromotion(bump) : control.promote(probe(), bump);
+      Optional<QuorumProbe> old = force ? Optional.empty() : Optional.of(probe());
+      return Runner.of(command)
+          .run(
+              new ReplicaPromotion(control, old, bump, force),
+              (plan, outcome) ->
+                  output.print(report(outcome.result()).shortfalls(outcome.shortfalls())));
     }
+  }
+
+  private Report report(ReplicaControl.Promotion promotion) {
     ReplicaState state = promotion.state();
     Report report =
         new Report()

@@ -144,6 +144,11 @@ public final class Upstream {
         .collect(Collectors.joining("; "));
   }
 
+  /** Whether the last probes, which have no login, could read a key. */
+  public boolean readsWithoutLogin() {
+    return cluster.revision().isPresent();
+  }
+
   public List<Endpoint> endpoints() {
     return cluster.members().stream().map(UpstreamMember::endpoint).toList();
   }

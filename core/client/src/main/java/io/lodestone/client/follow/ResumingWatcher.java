@@ -16,6 +16,7 @@ import io.lodestone.client.spool.PendingSnapshot;
 import io.lodestone.client.spool.RevisionAssembler;
 import io.lodestone.client.spool.Spool;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamItem.SideState;
@@ -62,6 +63,9 @@ public final class ResumingWatcher implements Runnable {
   private final WatchRetryPolicy retries;
   private final WatchFragmentationChoice deliveries = new WatchFragmentationChoice();
   private final CountDownLatch stopped = new CountDownLatch(1);
+
+  /** A change from before the stream, by which to recognize the history until the watch has one. */
+  private Optional<RevisionRecord> known = Optional.empty();
 
   private int member;
   private Optional<Reason> baseDue;
@@ -122,6 +126,11 @@ public final class ResumingWatcher implements Runnable {
     this.assembler.restartAfter(position);
     this.compactions = new CompactionProbe(connection);
     this.retries = new WatchRetryPolicy(connection);
+  }
+
+  /** Makes every connection check that the cluster has made this change. Call it before the run. */
+  public void expect(RevisionRecord change) {
+    known = Optional.of(change);
   }
 
   @Override
@@ -187,6 +196,11 @@ public final class ResumingWatcher implements Runnable {
 
   private KeyspaceWatch begin() throws IOException, InterruptedException {
     behindSince = Optional.empty();
+    if (assembler.lastChange().isEmpty()
+        && known.filter(new DivergenceProbe(connection)::contradicts).isPresent()) {
+      known = Optional.empty();
+      baseDue = Optional.of(Reason.DIVERGED);
+    }
     if (baseDue.isPresent()) {
       return beginBase(baseDue.get());
     }

@@ -3,6 +3,7 @@ package io.lodestone.ports.config;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The settings of a server's ports for clients. Immutable.
@@ -28,5 +29,12 @@ public record ListenerConfig(
     metricsUrls = List.copyOf(metricsUrls);
     cors = List.copyOf(cors);
     hostWhitelist = List.copyOf(hostWhitelist);
+  }
+
+  /** Whether every port that serves keys turns away a client without a trusted certificate. */
+  public boolean demandsCertificates() {
+    return (clientTls.clientAuth() || clientTls.trustedCa().isPresent())
+        && Stream.concat(clientUrls.stream(), httpUrls.stream())
+            .allMatch(url -> List.of("https", "unixs").contains(url.getScheme()));
   }
 }
