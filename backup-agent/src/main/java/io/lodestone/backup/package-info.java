@@ -30,7 +30,5 @@
  * cannot read an object, it tries twice more, five minutes apart; a comparison that was cut short
  * is repeated at the next start. {@code SourceHashScheduler} has one request in flight, and skips
  * what is due meanwhile.
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.backup;

@@ -8,7 +8,5 @@
  * only memory of how far the copy has come; a linearizable read never answers with less than what
  * the source had acknowledged when it was asked, unless a standby shows the past on purpose; a new
  * base replaces the old one only when it is complete.
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.replica;

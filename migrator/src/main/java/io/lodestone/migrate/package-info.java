@@ -13,7 +13,5 @@
  * before the cutover lifts the fence; only what was compared is reported as equal; a lease that is
  * renewed on one side does not expire on the other, and a held one not even without a process. Only
  * the thread that calls {@code run} writes the journal.
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.migrate;

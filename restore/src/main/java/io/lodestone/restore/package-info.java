@@ -14,7 +14,5 @@
  * <p>{@code PartialRestore} reads the same stream into {@code SelectedKeys}, which {@code
  * KeyRestore} compares with the cluster. After damage, {@code MirroredLog} reads a second
  * repository, or {@code DetourFinder} tries another base; a detour reads its objects twice.
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.restore;

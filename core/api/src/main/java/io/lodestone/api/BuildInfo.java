@@ -10,8 +10,6 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Identifies a build of Lodestone.
  *
- * <p><b>Supported API.</b>
- *
  * @param commit ends in {@code -modified} if the sources had changes; {@link #UNKNOWN} for a build
  *     without git, and for libraries that run without the program
  */

@@ -7,8 +7,6 @@ import java.util.Comparator;
  * A range of keys in the form of etcd's requests. If {@code end} is empty, the range is the single
  * key {@code start}. If {@code end} is one zero byte, it is every key from {@code start} on.
  * Otherwise it is {@code [start, end)}, ordered as unsigned bytes. Immutable.
- *
- * <p><b>Supported API.</b>
  */
 public record KeyRange(ByteString start, ByteString end) {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});

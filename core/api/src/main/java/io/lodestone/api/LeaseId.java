@@ -3,8 +3,6 @@ package io.lodestone.api;
 /**
  * A lease's identity, chosen by the client or the server; prints as etcdctl prints it, in
  * lower-case hex. Immutable.
- *
- * <p><b>Supported API.</b>
  */
 public record LeaseId(long value) implements Comparable<LeaseId> {
   @Override

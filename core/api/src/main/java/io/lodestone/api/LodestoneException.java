@@ -9,8 +9,6 @@ import java.util.List;
  *
  * <p>The hint of a library names no flag and no command, since its reader may have neither. The
  * front end adds them for the {@link #remedies}.
- *
- * <p><b>Supported API.</b>
  */
 public class LodestoneException extends RuntimeException {
   private static final long serialVersionUID = 1L;

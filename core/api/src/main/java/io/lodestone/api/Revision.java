@@ -4,8 +4,6 @@ package io.lodestone.api;
  * A position in the history of a store: {@code main} counts transactions store-wide, {@code sub}
  * counts the changes inside one transaction, from 0. Ordered by main, then sub, as etcd orders the
  * rows of its {@code key} bucket. Immutable.
- *
- * <p><b>Supported API.</b>
  */
 public record Revision(long main, long sub) implements Comparable<Revision> {
   public Revision {

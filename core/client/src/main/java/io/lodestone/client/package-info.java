@@ -56,7 +56,5 @@
  *   <li><b>Control replicas and proxies.</b> {@link ReplicaControl}, {@link ReplicaState}, {@link
  *       ProxyAdminClient}.
  * </ul>
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.client;

@@ -6,8 +6,6 @@ import java.util.Optional;
 /**
  * A job, such as a backup, that runs on a thread of its own until it ends or is closed. If the job
  * fails, {@link #await} or {@link #close} throws that failure. Thread-safe.
- *
- * <p><b>Supported API.</b>
  */
 public final class RunningJob implements AutoCloseable {
   private final Thread thread;

@@ -11,8 +11,6 @@ import org.jspecify.annotations.NullMarked;
  * Names a set of keys by the revisions that deleted or changed them. Within a lineage it means the
  * same keys whatever happens later. Its text is a point that people can type. Immutable.
  *
- * <p><b>Supported API.</b>
- *
  * @param last empty for a deletion that may still go on; the log shows where it ends
  */
 @NullMarked

@@ -47,7 +47,5 @@
  *   <li><b>Copy to another repository.</b> {@link RepositoryCopySettings}, {@link
  *       RepositoryCopyReport}. Internal: {@code LineageCopier}.
  * </ul>
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.repository;

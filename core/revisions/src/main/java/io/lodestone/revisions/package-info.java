@@ -19,7 +19,5 @@
  * reading at {@link StreamItem}.
  *
  * <p>Items are immutable; streams and sinks are confined to one thread at a time.
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.revisions;

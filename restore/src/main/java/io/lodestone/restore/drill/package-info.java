@@ -2,7 +2,5 @@
  * Proof by doing: a stream is restored twice, into a store and into an etcd member directory, by
  * two implementations that share nothing but the stream, and what they hold is compared. Start at
  * {@link io.lodestone.restore.drill.Drill}. Confined to the calling thread.
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.restore.drill;

@@ -3,7 +3,5 @@
  * io.lodestone.restore.keys.SelectedKeys} is their state at one revision, on disk; {@link
  * io.lodestone.restore.keys.KeyRestore} compares it with the cluster and writes what is missing,
  * each write guarded by what was seen. Start there. Confined to the calling thread.
- *
- * <p><b>Supported API.</b>
  */
 package io.lodestone.restore.keys;

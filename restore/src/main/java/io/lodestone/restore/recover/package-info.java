@@ -18,8 +18,6 @@
  * io.lodestone.restore.recover.StartupRepair} are the API of two other jobs, whose work is in the
  * packages {@code rejoin} and {@code repair} beside this one. All three use {@code member}, {@code
  * peers} and {@code state}.
- *
- * <p><b>Supported API.</b>
  */
 @NullMarked
 package io.lodestone.restore.recover;

@@ -20,8 +20,6 @@ import java.io.IOException;
  *   }
  * }
  * }</pre>
- *
- * <p><b>Supported API.</b>
  */
 public final class ClusterExtension extends RunningExtension<EmbeddedCluster> {
   private final int members;

@@ -20,8 +20,6 @@ import java.io.IOException;
  *
  * <p>With flags of etcd: {@code @RegisterExtension static final StoreExtension STORE =
  * StoreExtension.withFlags("--max-txn-ops=1000");}, and then {@code STORE.endpoint()}.
- *
- * <p><b>Supported API.</b>
  */
 public final class StoreExtension extends RunningExtension<EmbeddedStore> {
   private final String[] flags;

@@ -23,8 +23,6 @@ import java.util.stream.Collectors;
  *   ...
  * }
  * }</pre>
- *
- * <p><b>Supported API.</b>
  */
 public final class EmbeddedCluster implements AutoCloseable {
   private final Plan plan;

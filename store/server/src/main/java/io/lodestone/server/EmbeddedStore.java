@@ -21,8 +21,6 @@ import java.util.Optional;
  *   ...
  * }
  * }</pre>
- *
- * <p><b>Supported API.</b>
  */
 public final class EmbeddedStore implements AutoCloseable {
   private final StoreServer server;

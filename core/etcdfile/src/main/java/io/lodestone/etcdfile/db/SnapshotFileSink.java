@@ -13,8 +13,6 @@ import java.nio.file.Path;
  * restore} accept, with its SHA-256 trailer. One-shot: the file is written in a temporary directory
  * next to its place, and appears at {@link #commit}, which can be called once. Confined to one
  * thread.
- *
- * <p><b>Supported API.</b>
  */
 public final class SnapshotFileSink implements RevisionSink {
   private final PartialTarget partial;

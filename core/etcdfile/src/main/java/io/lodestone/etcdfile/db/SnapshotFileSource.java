@@ -25,8 +25,6 @@ import java.util.concurrent.CompletionException;
  * Reads a snapshot file of etcd as a stream of revisions: a base without later changes. Also reads
  * the {@code db} of a stopped member, without the member's Raft log. The time of the base is the
  * file's modification time. Thread-safe.
- *
- * <p><b>Supported API.</b>
  */
 public final class SnapshotFileSource implements RevisionSource {
   private final Path path;

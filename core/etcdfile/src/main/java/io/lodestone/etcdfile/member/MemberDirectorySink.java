@@ -38,8 +38,6 @@ import java.util.stream.Collectors;
  *
  * <p>All members have the same database. It is written for the first member, and copied for the
  * others while it grows. Confined to one thread.
- *
- * <p><b>Supported API.</b>
  */
 public final class MemberDirectorySink implements RevisionSink {
   private static final long COPY_EVERY_BYTES = 16 << 20;

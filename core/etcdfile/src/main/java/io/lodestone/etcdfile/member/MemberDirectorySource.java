@@ -40,8 +40,6 @@ import org.slf4j.LoggerFactory;
  * by file while etcd ran, the copy may be damaged, and that is not always noticed. Times are the
  * modification times of the database and the WAL files. Users, roles, alarms and members are
  * reported in the base, in their final state. Thread-safe.
- *
- * <p><b>Supported API.</b>
  */
 public final class MemberDirectorySource implements RevisionSource {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDirectorySource.class);

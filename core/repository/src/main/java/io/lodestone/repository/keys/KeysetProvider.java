@@ -5,8 +5,6 @@ import java.io.IOException;
 /**
  * Reads keysets from one kind of source: files, the environment, or a key management service.
  * {@link java.util.ServiceLoader} finds the implementations for other services. Thread-safe.
- *
- * <p><b>Supported API.</b>
  */
 public interface KeysetProvider {
 

@@ -17,8 +17,6 @@ import java.util.OptionalLong;
  * UnreachableStoreException} or {@link IOException} if the outcome is unknown and the call may be
  * repeated; any other {@link io.lodestone.api.LodestoneException} if a person has to act (no such
  * bucket, credentials refused).
- *
- * <p><b>Supported API.</b>
  */
 public interface ObjectStore extends AutoCloseable {
 

@@ -7,8 +7,6 @@ import java.util.Optional;
  * The keys for an object store. Stores ask for their current values at each request. The string
  * form leaves out the secrets. Thread-safe.
  *
- * <p><b>Supported API.</b>
- *
  * @param token the session token of temporary credentials; empty for permanent ones
  */
 public record ObjectStoreCredentials(

@@ -27,8 +27,6 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * <p>Opening does not talk to the store yet.
- *
- * <p><b>Supported API.</b>
  */
 public final class ObjectStores {
   private static final String FILE = "file:";

@@ -11,8 +11,6 @@ import java.net.http.HttpTimeoutException;
 /**
  * Reports that the object store did not answer, or could not serve the request at the moment, even
  * after retries. Nobody knows whether the request was applied. It may be repeated later.
- *
- * <p><b>Supported API.</b>
  */
 public final class UnreachableStoreException extends LodestoneException {
   private static final long serialVersionUID = 1L;
