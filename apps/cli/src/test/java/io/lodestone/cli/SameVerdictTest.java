@@ -240,7 +240,8 @@ final class SameVerdictTest {
         settings,
         section.formatted(name, etcd.endpoints().get(0), folder.resolve(name), keys, moreSettings),
         StandardOpenOption.APPEND);
-    run("backup snapshot --cluster " + name).succeeded();
+    String plain = keys.isEmpty() ? " --no-encryption" : "";
+    run("backup snapshot --cluster " + name + plain).succeeded();
     try (Repository repository = open(name)) {
       lineages.put(name, repository.lineages().get(0));
     }
