@@ -13,6 +13,7 @@ import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -90,17 +91,21 @@ public final class LockChecks {
   }
 
   private static PreflightCheck ofRollback(MigrationOptions options, EtcdConnection source) {
-    List<TlsOptions> candidates =
-        Stream.concat(Stream.of(options.source().tls()), options.strategy().peerTls().stream())
-            .toList();
-    return PeerPorts.whyUnreachable(source, candidates)
-        .map(LockChecks::unreachablePeers)
+    return riskOfRollback(options, source)
         .orElseGet(
             () ->
                 PreflightCheck.fine(
                     NAME,
                     "a rollback holds the source's leases through its peer port; that does not work"
                         + " if the source itself runs with lease checkpointing"));
+  }
+
+  /** Empty if a rollback can hold the source's leases through its peer ports. */
+  static Optional<PreflightCheck> riskOfRollback(MigrationOptions options, EtcdConnection source) {
+    List<TlsOptions> candidates =
+        Stream.concat(Stream.of(options.source().tls()), options.strategy().peerTls().stream())
+            .toList();
+    return PeerPorts.whyUnreachable(source, candidates).map(LockChecks::unreachablePeers);
   }
 
   private static PreflightCheck unreachablePeers(String reason) {

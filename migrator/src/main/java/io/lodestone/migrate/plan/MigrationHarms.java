@@ -2,6 +2,7 @@ package io.lodestone.migrate.plan;
 
 import io.lodestone.api.Harm;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MigrationMethod;
@@ -14,10 +15,12 @@ import io.lodestone.migrate.follow.UserCopy;
 import io.lodestone.migrate.follow.UserTransfer;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.MigrationContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
 
 /** Finds the harms that a migration cannot avoid. Changes nothing. */
 @NullMarked
@@ -87,34 +90,55 @@ public record MigrationHarms(
    * @param held whether the destination holds every lease when it opens
    */
   public List<Harm> ofLocks(boolean held, Supplier<Set<LeaseId>> leases) {
-    if ((held && options.fence() == FenceKind.ALARM) || !mayHaveLock(leases.get())) {
+    if ((held && options.fence() == FenceKind.ALARM) || !mayHaveLock(source, leases.get())) {
       return List.of();
     }
     PreflightCheck risk =
         held ? LockChecks.expiringSource(options.fence()) : LockChecks.throughApi();
-    return List.of(
-        new Harm(
-            Harm.Kind.TWO_LOCK_HOLDERS,
-            "the source has leases, and " + risk.detail(),
-            risk.hint(),
-            risk.remedies()));
+    return List.of(ofLeases("source", risk));
   }
 
-  private boolean mayHaveLock(Set<LeaseId> leases) {
-    LeaseCalls calls = new LeaseCalls(source);
+  private static Harm ofLeases(String side, PreflightCheck risk) {
+    return new Harm(
+        Harm.Kind.TWO_LOCK_HOLDERS,
+        "the " + side + " has leases, and " + risk.detail(),
+        risk.hint(),
+        risk.remedies());
+  }
+
+  private static boolean mayHaveLock(EtcdConnection cluster, Set<LeaseId> leases) {
+    LeaseCalls calls = new LeaseCalls(cluster);
     return leases.size() > INSPECTED_LEASES
         || leases.stream().anyMatch(lease -> calls.describe(lease).getKeysCount() > 0);
   }
 
-  /** Returns the harm of copying the destination's writes back to the source. */
+  /** Returns the harms of copying the destination's writes back, and of reopening the source. */
   public static List<Harm> ofRollback(MigrationOptions options) {
-    return options.strategy().method() != MigrationMethod.BY_MEMBERS
-            && Strangers.gainAccess(options.destination(), options.source())
-        ? List.of(
-            new Harm(
-                Harm.Kind.LOST_AUTHENTICATION,
-                "a rollback copies the destination's writes to the source, which serves anybody, although the destination does not",
-                "keep strangers away from the source, or stay at the destination"))
-        : List.of();
+    if (options.strategy().method() == MigrationMethod.BY_MEMBERS) {
+      return List.of();
+    }
+    List<Harm> harms = new ArrayList<>();
+    if (Strangers.gainAccess(options.destination(), options.source())) {
+      harms.add(
+          new Harm(
+              Harm.Kind.LOST_AUTHENTICATION,
+              "a rollback copies the destination's writes to the source, which serves anybody, although the destination does not",
+              "keep strangers away from the source, or stay at the destination"));
+    }
+    try (EtcdConnection source = EtcdConnection.open(options.source());
+        EtcdConnection destination = EtcdConnection.open(options.destination())) {
+      if (mayHaveLock(destination, destination.leases())) {
+        LockChecks.riskOfRollback(options, source)
+            .map(risk -> ofLeases("destination", risk))
+            .ifPresent(harms::add);
+      }
+    } catch (LodestoneException e) {
+      // No client renews a lock at a destination that is down or fenced.
+      LoggerFactory.getLogger(MigrationHarms.class)
+          .atDebug()
+          .setCause(e)
+          .log("the destination lists no leases");
+    }
+    return harms;
   }
 }

@@ -18,6 +18,7 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.testkit.SecuredEtcd;
 import io.lodestone.testkit.WatchRecorder;
 import java.io.IOException;
@@ -134,6 +135,24 @@ final class MigrateHarmsTest {
           "lost-authentication");
 
       assertThat(source.etcdctl("get", "secret")).isEmpty();
+    }
+  }
+
+  @Test
+  void refusesRollbackThatCannotHoldALock() throws Exception {
+    try (EtcdCluster source = start("old");
+        EtcdCluster destination = start("new")) {
+      String member = source.etcdctl("member", "list").split(",", -1)[0];
+      source.etcdctl(
+          "member", "update", member, "--peer-urls=http://127.0.0.1:" + FreePorts.take());
+      migrate(source, destination, MOVE).succeeded();
+      String lease = destination.etcdctl("lease", "grant", "600").split(" ", 3)[1];
+      destination.etcdctl("put", "leader", "held", "--lease=" + lease);
+
+      assertRefused(
+          migrate(source, destination, "rollback --to-running --merge"), "two-lock-holders");
+
+      destination.etcdctl("put", "still", "open");
     }
   }
 
