@@ -78,7 +78,7 @@ public final class BackupAudit {
 
   /** Runs a round, and writes nothing. */
   public BackupVerdict run() throws IOException {
-    return round(Optional.empty());
+    return round(Optional.empty(), Recorder.NONE);
   }
 
   /**
@@ -93,9 +93,10 @@ public final class BackupAudit {
     }
     Optional<Audit> byAgent =
         Optional.of(new Audit(clock.instant(), source, sourceFenced, List.of()));
-    BackupVerdict verdict = round(byAgent);
+    Recorder recorder = new AgentRecorder();
+    BackupVerdict verdict = round(byAgent, recorder);
     return verdict.has(BackupVerdict.Kind.DATA_LOST) && restoredLosses.clear()
-        ? round(byAgent)
+        ? round(byAgent, recorder)
         : verdict;
   }
 
@@ -120,7 +121,7 @@ public final class BackupAudit {
     return true;
   }
 
-  private BackupVerdict round(Optional<Audit> byAgent) throws IOException {
+  private BackupVerdict round(Optional<Audit> byAgent, Recorder recorder) throws IOException {
     EntryLog log =
         new EntryLog(
             ReadCachingStore.forReport(opened.store()), opened.cipher(), lineage.toString());
@@ -155,15 +156,10 @@ public final class BackupAudit {
             source.filter(Audit::sourceFenced).isPresent(),
             List.copyOf(damage),
             conflict);
-    if (byAgent.isPresent()) {
-      checks.set(result);
-      recordBuildOnce();
-    }
+    recorder.audit(checks, result);
     if ((withHistory || late.isEmpty()) && LateRevisions.arePossible(log, lineage)) {
       LateRevisions found = lateFinder.find();
-      if (byAgent.isPresent()) {
-        found.record(log);
-      }
+      recorder.lateRevisions(log, found);
       late = Optional.of(found);
     }
     return new VerdictReader(log, lineage, late)
@@ -173,10 +169,28 @@ public final class BackupAudit {
             byAgent.isPresent() ? bucket.last() : BucketRecord.read(log));
   }
 
-  private void recordBuildOnce() throws IOException {
-    if (!buildRecorded) {
-      new AgentBuilds(opened).record(BuildInfo.current(), clock.instant());
-      buildRecorded = true;
+  /** Stores the findings of a round in the repository, or not. */
+  private interface Recorder {
+    Recorder NONE = new Recorder() {};
+
+    default void audit(CheckResults checks, Audit result) throws IOException {}
+
+    default void lateRevisions(EntryLog log, LateRevisions found) throws IOException {}
+  }
+
+  private final class AgentRecorder implements Recorder {
+    @Override
+    public void audit(CheckResults checks, Audit result) throws IOException {
+      checks.set(result);
+      if (!buildRecorded) {
+        new AgentBuilds(opened).record(BuildInfo.current(), clock.instant());
+        buildRecorded = true;
+      }
+    }
+
+    @Override
+    public void lateRevisions(EntryLog log, LateRevisions found) throws IOException {
+      found.record(log);
     }
   }
 

@@ -196,7 +196,7 @@ public final class BackupDiffCommand implements Callable<Ending> {
                 + "; does the API server use a different --etcd-prefix?");
       }
     }
-    return problems.ending();
+    return Ending.failedIf(problems.hasFailed());
   }
 
   /** Revisions of two lineages cannot be compared, so the second point is in that of the first. */

@@ -61,7 +61,7 @@ public final class BackupExportCommand implements Callable<Ending> {
           new KeyPrinter(
               cluster, values, output, new ObjectProblems(command.commandLine().getErr()));
       cluster.state().rows(KeyRange.prefix(prefix), row -> printer.printItem(row.keyValue()));
-      return printer.ending();
+      return Ending.failedIf(printer.hasFailed());
     }
   }
 }

@@ -183,7 +183,7 @@ public final class BackupGetCommand implements Callable<Ending> {
     } else {
       printer.printObjects(values.secrets());
     }
-    return problems.ending();
+    return Ending.failedIf(problems.hasFailed());
   }
 
   private Ending showKey(ClusterObjects cluster, ByteString key) throws IOException {
@@ -201,7 +201,7 @@ public final class BackupGetCommand implements Callable<Ending> {
     } else {
       output.print(values.jsonOfKey(row.get()).put("atRevision", revision));
     }
-    return printer.ending();
+    return Ending.failedIf(printer.hasFailed());
   }
 
   /** Prints one key after another, so that memory use does not grow with their number. */
@@ -233,7 +233,7 @@ public final class BackupGetCommand implements Callable<Ending> {
                   + " at revision "
                   + revision);
     }
-    return count[0] == 0 ? Ending.FAILED : printer.ending();
+    return Ending.failedIf(count[0] == 0 || printer.hasFailed());
   }
 
   private PrintWriter err() {

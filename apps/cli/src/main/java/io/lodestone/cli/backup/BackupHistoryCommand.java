@@ -116,7 +116,7 @@ public final class BackupHistoryCommand implements Callable<Ending> {
           .println("error: the backup has no version of " + KeyText.of(key));
       return Ending.FAILED;
     }
-    return output.isYaml() ? problems.ending() : Ending.COMPLETE;
+    return Ending.failedIf(output.isYaml() && problems.hasFailed());
   }
 
   private boolean looksLikeObject(ClusterObjects present) {

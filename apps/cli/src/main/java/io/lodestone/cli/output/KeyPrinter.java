@@ -1,7 +1,6 @@
 package io.lodestone.cli.output;
 
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.kubernetes.codec.StorageCodec;
@@ -65,8 +64,8 @@ public final class KeyPrinter {
   }
 
   /** Tables and JSON show keys, which an unreadable value does not prevent. YAML shows objects. */
-  public Ending ending() {
-    return output.isYaml() ? problems.ending() : Ending.COMPLETE;
+  public boolean hasFailed() {
+    return output.isYaml() && problems.hasFailed();
   }
 
   /**

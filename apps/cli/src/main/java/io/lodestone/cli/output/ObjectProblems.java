@@ -3,7 +3,6 @@ package io.lodestone.cli.output;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.cli.hint.Hints;
-import io.lodestone.cli.process.Ending;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.kubernetes.codec.DecodedValue.DecodeProblem;
@@ -78,8 +77,8 @@ public final class ObjectProblems {
     err.println("note:  " + KeyText.visible(text));
   }
 
-  public Ending ending() {
-    return failed ? Ending.FAILED : Ending.COMPLETE;
+  public boolean hasFailed() {
+    return failed;
   }
 
   public void fail(String message, String hint) {

@@ -38,6 +38,11 @@ public record Ending(Finding printed, List<Shortfall> shortfalls) {
     return new Ending(Finding.NONE, shortfalls);
   }
 
+  /** Returns the ending of a question, which has printed why it failed if it did. */
+  public static Ending failedIf(boolean failed) {
+    return failed ? FAILED : COMPLETE;
+  }
+
   /** Returns the ending of a check whose findings have been printed. */
   public static Ending ofCheck(boolean passed) {
     return passed ? COMPLETE : PROBLEM;

@@ -21,6 +21,7 @@ import io.lodestone.replica.ReplicaDirectorySource;
 import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.FullRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RevisionBump;
@@ -121,11 +122,7 @@ public final class ReplicaPromoteCommand implements Callable<Ending> {
       throw misuse(
           "--replica names a running replica and --data-dir a stopped one: give only one of them");
     }
-    if (replicaDir.isEmpty()) {
-      return inPlace();
-    }
-    output.print(copy(replicaDir.get(), storeDir.get()));
-    return Ending.COMPLETE;
+    return replicaDir.isPresent() ? copy(replicaDir.get(), storeDir.get()) : inPlace();
   }
 
   private Ending inPlace() throws IOException, InterruptedException {
@@ -167,12 +164,22 @@ public final class ReplicaPromoteCommand implements Callable<Ending> {
     return withMembers(report, promotion.answering());
   }
 
-  private Report copy(Path from, Path into) throws IOException, InterruptedException {
+  @SuppressWarnings("try") // the progress bar ends before the result is printed
+  private Ending copy(Path from, Path into) throws IOException, InterruptedException {
     List<String> answering = force ? List.of() : probe().requireNoQuorum();
-    RestoreResult result = promote(from, into);
-    PrintWriter err = command.commandLine().getErr();
-    DirectoryOwnerHint.of(List.of(into)).forEach(err::println);
-    return withMembers(report(result, into), answering);
+    try (Display display = new Display(command)) {
+      return Runner.of(command)
+          .run(
+              restore(from, into, display).operation(),
+              (plan, outcome) -> {
+                display.close();
+                DirectoryOwnerHint.of(List.of(into))
+                    .forEach(command.commandLine().getErr()::println);
+                output.print(
+                    withMembers(report(outcome.result(), into), answering)
+                        .shortfalls(outcome.shortfalls()));
+              });
+    }
   }
 
   private long bumpAbove(long highest, long revision) {
@@ -197,7 +204,8 @@ public final class ReplicaPromoteCommand implements Callable<Ending> {
     return new QuorumProbe(source.toClientOptions());
   }
 
-  private RestoreResult promote(Path from, Path into) throws IOException, InterruptedException {
+  private FullRestore restore(Path from, Path into, Display display)
+      throws IOException, InterruptedException {
     Restore restore = Restore.from(RestoreSourceOptions.replica(from));
     long highest =
         Math.max(highestInRepository(), new ReplicaDirectorySource(from).highestSeenRevision());
@@ -205,13 +213,10 @@ public final class ReplicaPromoteCommand implements Callable<Ending> {
         bumpRevision == 0 || highest == 0
             ? bumpRevision
             : bumpAbove(highest, restore.plan().revision());
-    try (Display display = new Display(command)) {
-      return (dropLeasedKeys ? restore.withoutLeasedKeys() : restore)
-          .reportingTo(display)
-          .into(RestoreTargetOptions.store(into))
-          .withBump(RevisionBump.of(bump))
-          .run();
-    }
+    return (dropLeasedKeys ? restore.withoutLeasedKeys() : restore)
+        .reportingTo(display)
+        .into(RestoreTargetOptions.store(into))
+        .withBump(RevisionBump.of(bump));
   }
 
   private static final class Display extends RestoreDisplay {
