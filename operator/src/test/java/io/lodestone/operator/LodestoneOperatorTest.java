@@ -249,6 +249,23 @@ final class LodestoneOperatorTest {
   }
 
   @Test
+  void passesNamedDeletionOnToJob() throws Exception {
+    String create = "create configmap -n shop -o jsonpath={.metadata.resourceVersion} ";
+    long created = Long.parseLong(cluster.kubectl(create + "lost").strip());
+    cluster.kubectl("delete configmap -n shop lost");
+    String undo =
+        "before deletion " + (created + 1) + "-" + cluster.kubectl(create + "later").strip();
+
+    declare(
+        "EtcdRestore",
+        "undo",
+        "cluster: own, backup: own, keys: {prefixes: [/registry/], dryRun: true}, toTime: " + undo);
+
+    eventually().until(() -> cluster.kubectl("get jobs -n shop -o json").contains(undo));
+    assertThat(field("etcdrestore/undo", ".status.point.revision")).isEqualTo("" + created);
+  }
+
+  @Test
   void aReplicaGetsItsPodsAndServicesAndIsScaled() throws Exception {
     declare("EtcdReplica", "near", "cluster: own, replicas: 2");
 

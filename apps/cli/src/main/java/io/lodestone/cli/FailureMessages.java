@@ -7,10 +7,12 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.cli.hint.AcceptingCommand;
+import io.lodestone.cli.hint.CandidateCommands;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.NoEncryptionOption;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.StandardOutput;
+import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -45,6 +47,14 @@ final class FailureMessages implements IExecutionExceptionHandler {
               + AcceptingCommand.withOptions(
                   parsed.originalArgs(), List.of(NoEncryptionOption.NAME)));
       return code;
+    }
+    if (failure instanceof AmbiguousDeletionException several) {
+      return print(
+          several,
+          CandidateCommands.of(
+                  parsed.originalArgs(), command.getCommandSpec(), several.candidates())
+              .orElseGet(() -> Hints.of(several)),
+          err);
     }
     if (failure instanceof LodestoneException known) {
       return print(known, Hints.of(known, command.getCommandSpec()), err);

@@ -94,6 +94,11 @@ public record RecoveryTarget(
     return revision.isPresent() ? of(revision.get()) : of(times.apply(text));
   }
 
+  /** Returns the words from which {@link #parse} reads an undo or an incident; else empty. */
+  public Optional<String> phrase() {
+    return undo.map(Undo::toString).or(() -> before.map(incident -> "before the last " + incident));
+  }
+
   /** The point before the last incident of this kind. Only a repository knows it. */
   public static RecoveryTarget beforeLast(Incident incident) {
     return new RecoveryTarget(OptionalLong.empty(), Optional.empty(), Optional.of(incident));

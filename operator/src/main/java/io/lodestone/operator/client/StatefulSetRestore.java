@@ -215,16 +215,14 @@ public final class StatefulSetRestore {
   }
 
   private Optional<Long> toRevision() {
-    return source.point().revision().stream().boxed().findFirst();
+    return source.point().undo().isPresent()
+        ? Optional.empty()
+        : source.point().revision().stream().boxed().findFirst();
   }
 
   /** A time is written in UTC, since the operator does not know the user's zone. */
   private Optional<String> toTime() {
-    return source
-        .point()
-        .time()
-        .map(Instant::toString)
-        .or(() -> source.point().before().map(incident -> "before the last " + incident));
+    return source.point().time().map(Instant::toString).or(source.point()::phrase);
   }
 
   private ObjectNode withPoint() {

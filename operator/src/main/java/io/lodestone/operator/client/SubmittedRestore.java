@@ -5,6 +5,7 @@ import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
@@ -93,9 +94,14 @@ public final class SubmittedRestore {
     throw failure(restore);
   }
 
+  /** Returns what a restore of keys that has ended has left undone. */
+  public static List<Shortfall> shortfalls(RestoreResource ended) {
+    BackupStatus.Remark remark = Conditions.remark(Conditions.message(ended));
+    return isIncomplete(ended) ? List.of(new Shortfall(remark.text(), remark.hint())) : List.of();
+  }
+
   static boolean isIncomplete(RestoreResource restore) {
-    return restore.getSpec().volumes().isPresent()
-        && Conditions.reason(restore).equals(EtcdRestoreStatus.INCOMPLETE);
+    return Conditions.reason(restore).equals(EtcdRestoreStatus.INCOMPLETE);
   }
 
   private static List<Harm> harms(RestoreResource ended) {

@@ -26,6 +26,10 @@ final class KeyNameSample {
     }
   }
 
+  void clear() {
+    names.clear();
+  }
+
   /** Returns a key as text, shortened for a status. */
   static String name(ByteString key) {
     return Ascii.truncate(KeyText.of(key), MAX_NAME_CHARS, "...");

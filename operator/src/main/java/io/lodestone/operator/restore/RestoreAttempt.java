@@ -15,10 +15,16 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
+import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.operator.job.JobChannel;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.restore.DataDirectories;
 import io.lodestone.restore.FullRestore;
+import io.lodestone.restore.KeysOperation;
+import io.lodestone.restore.KeysPlan;
 import io.lodestone.restore.PartialRestore;
+import io.lodestone.restore.PartialRestoreResult;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreListener;
 import io.lodestone.restore.RestoreResult;
@@ -40,6 +46,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -316,6 +323,9 @@ final class RestoreAttempt {
         new Reading() {
           @Override
           public void keysCompared(long compared) {
+            if (compared == 0) {
+              names.clear();
+            }
             show(0);
           }
 
@@ -333,16 +343,42 @@ final class RestoreAttempt {
             .spoolingTo(work);
     if (task.search().isPresent()) {
       long end = task.point().revision() + task.point().leftOutRevisions();
-      partial = partial.asLocated(task.search().get().target, end);
+      partial = partial.asLocated(task.search().get().target(), end);
     }
-    try {
-      progress.keys = Optional.of(counts((keys.dryRun() ? partial.plan() : partial.run()).keys()));
+    try (KeysOperation operation = partial.operation()) {
+      KeysPlan plan = operation.plan();
+      Outcome<PartialRestoreResult> outcome =
+          keys.dryRun()
+              ? new Outcome<>(plan.expected(), List.of())
+              : operation.run(plan, Consent.NONE);
+      progress.keys = Optional.of(counts(outcome.result().keys()));
       progress.keyNames = Optional.of(names.byResult(keys));
-    } catch (KeyNotFoundException e) {
+      progress.keysPoint = pointOf(plan, task.point());
+      progress.shortfalls =
+          outcome.shortfalls().stream().map(one -> one.description() + "; " + one.hint()).toList();
+    } catch (KeyNotFoundException | AmbiguousDeletionException e) {
       // Neither the point nor the selection can change, so no later attempt would find the keys.
       progress.hopeless = true;
       throw e;
     }
+  }
+
+  /** Only the cluster shows that a prefix lacks a part, so the plan may go back further. */
+  private static Optional<EtcdRestoreStatus.RestorePoint> pointOf(
+      KeysPlan plan, EtcdRestoreStatus.RestorePoint located) {
+    long earlier = located.revision() - plan.expected().revision();
+    return plan.deletions().isEmpty()
+            || earlier <= 0
+            || !plan.lineage().equals(Lineage.parse(located.lineage()))
+        ? Optional.empty()
+        : Optional.of(
+            new EtcdRestoreStatus.RestorePoint(
+                located.lineage(),
+                plan.expected().revision(),
+                located.leftOutRevisions() + earlier,
+                Optional.empty(),
+                Optional.of(ResourceStatus.time(plan.expected().stateOf())),
+                Optional.empty()));
   }
 
   private static EtcdRestoreStatus.KeyCounts counts(KeyRestoreReport done) {

@@ -16,6 +16,7 @@ import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.BackupPoint;
@@ -187,6 +188,8 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
           : source.locate(target, warnings);
     } catch (LineageChoiceException e) {
       throw new ConditionException("LineageNeeded", e.getMessage(), inSpec(e));
+    } catch (AmbiguousDeletionException e) {
+      throw new ConditionException("SeveralDeletions", e.getMessage(), e.hint());
     } catch (PointNotFoundException e) {
       throw new ConditionException("PointNotFound", e.getMessage(), inSpec(e));
     }

@@ -31,10 +31,13 @@ final class RestoreProgress {
 
   @JsonProperty Optional<HolderReport> holders = Optional.empty();
 
+  /** The point of the keys, if it is earlier than the task's. */
+  @JsonProperty Optional<EtcdRestoreStatus.RestorePoint> keysPoint = Optional.empty();
+
   /** The size of a member's database, once the point has been read. */
   @JsonProperty Optional<Long> databaseBytes = Optional.empty();
 
-  /** What the restore of a volume has left undone, each with its hint. */
+  /** What the restore has left undone, each with its hint. */
   @JsonProperty List<String> shortfalls = List.of();
 
   /** Whether the restored data are in the volume, beside the old data that they will replace. */

@@ -409,9 +409,15 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       status.stopsMembers = status.stopsMembers.map(any -> false);
     } else if (report.keys.isPresent()) {
       status.dryRun = Optional.of(isDryRun(resource));
+      status.point = report.keysPoint.or(() -> status.point);
       complete(
           resource,
           isDryRun(resource) ? "a dry run compared the keys with " : "restored the keys of ");
+      if (!report.shortfalls.isEmpty()) {
+        resource.setReady(
+            Assessment.no(
+                EtcdRestoreStatus.INCOMPLETE, String.join(". Also, ", report.shortfalls)));
+      }
     } else {
       proved(resource); // such a worker succeeds only once it has compared every member
     }

@@ -6,16 +6,17 @@ import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.deletions.DeletionChoice;
 import io.lodestone.restore.recover.DataReplacement;
+import java.time.Instant;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What one worker restores. Immutable.
  *
  * @param cluster the running target; empty for a volume
  * @param keys the keys to put into it; empty for all revisions
- * @param search how the point of the keys was found; empty if it was given
+ * @param search what the keys' point was found for, if that was not a revision or a time
  */
 record RestoreTask(
     AccessSettings repository,
@@ -25,21 +26,23 @@ record RestoreTask(
     Optional<MemberVolume> volume,
     Optional<Search> search) {
 
-  /** The points at which keys may be taken from before their deletion. */
-  enum Search {
-    NEWEST(RecoveryTarget.NEWEST),
-    LAST_DELETION(RecoveryTarget.beforeLast(RecoveryTarget.Incident.DELETION)),
-    LAST_MASS_DELETION(RecoveryTarget.beforeLast(RecoveryTarget.Incident.MASS_DELETION));
-
-    @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
-    final RecoveryTarget target;
-
-    Search(RecoveryTarget target) {
-      this.target = target;
+  /**
+   * A point at which keys may be taken from before their deletion.
+   *
+   * @param phrase as {@code toTime} has it; empty for the newest state
+   */
+  record Search(Optional<String> phrase) {
+    static Optional<Search> of(RecoveryTarget asked) {
+      if (asked.equals(RecoveryTarget.NEWEST)) {
+        return Optional.of(new Search(Optional.empty()));
+      }
+      return DeletionChoice.of(asked).map(any -> new Search(asked.phrase()));
     }
 
-    static Optional<Search> of(RecoveryTarget asked) {
-      return Stream.of(values()).filter(search -> search.target.equals(asked)).findFirst();
+    RecoveryTarget target() {
+      return phrase
+          .map(text -> RecoveryTarget.parse(text, Instant::parse))
+          .orElse(RecoveryTarget.NEWEST);
     }
   }
 

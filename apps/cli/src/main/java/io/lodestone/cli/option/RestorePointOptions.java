@@ -25,7 +25,7 @@ public final class RestorePointOptions {
       names = "--at",
       paramLabel = "REV|TIME",
       description =
-          "a revision, a time, 'before the last deletion', 'before the last mass deletion' or 'before the last loss'; default: the newest")
+          "a revision, a time, 'before the last deletion', 'before the last mass deletion', 'before the last loss', 'before deletion FIRST-LAST' or 'before change REV'; default: the newest")
   private Optional<PointInTime> at = Optional.empty();
 
   @Option(names = "--latest", description = "the newest state; this is the default")

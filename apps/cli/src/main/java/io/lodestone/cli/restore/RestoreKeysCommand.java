@@ -141,9 +141,6 @@ public final class RestoreKeysCommand implements Callable<Ending> {
       misuse =
           Optional.of("no keys are selected: specify keys or --prefix; '--prefix=' means all keys");
     }
-    if (statefulSet.isGiven() && source.point().target().undo().isPresent()) {
-      misuse = Optional.of("with --statefulset, name a revision or the last deletion");
-    }
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }

@@ -68,10 +68,7 @@ record StatefulSetKeys(
 
       @Override
       public List<Shortfall> prove(Plan plan, RestoreResource ended) {
-        long raced = counts(ended.getStatus()).raced();
-        return raced == 0
-            ? List.of()
-            : List.of(new Shortfall(raced + " keys changed during the restore", "restore again"));
+        return SubmittedRestore.shortfalls(ended);
       }
     };
   }

@@ -217,7 +217,10 @@ final class UndoneKeysTest {
     assertThat(vague.exitCode()).as(vague.err()).isEqualTo(ExitCodes.FAILED);
     assertThat(vague.err()).contains("25 keys below " + root, "'" + expected.undo + "'");
     assertThat(read("")).isEqualTo(before);
-    return undoByName(accident, root, expected);
+    String quoted = " '" + expected.undo + "'";
+    String line = vague.err().lines().filter(one -> one.endsWith(quoted)).findFirst().orElseThrow();
+    String words = line.substring("  lodestone ".length(), line.length() - quoted.length());
+    return Cli.run(Cli.words(words, expected.undo.toString()));
   }
 
   private Cli.Outcome undoByName(Accident accident, String root, Expected expected) {
