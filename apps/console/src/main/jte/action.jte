@@ -21,6 +21,9 @@
         @for(String note : page.plan().notes())
           <p class="notice">${note}</p>
         @endfor
+        @for(var needed : page.plan().prerequisites())
+          <p class="notice warning"><b>This needs <bdi>${needed.name()}</bdi>, which is gone too.</b> <a href="${needed.preview().href()}">Bring that back first…</a></p>
+        @endfor
         @if(!page.options().isEmpty())
           <form class="row" action="${frame.here().path()}" autocomplete="off" data-submits>
             @template.part.hidden(values = new Link("", page.parameters()).without("overwrite").without("deleteExtra").parameters())
@@ -55,7 +58,7 @@
         <h2 id="items-title">Affected items</h2>
         <ul class="tree changes">
           @for(var item : page.plan().items())
-            <li><div><span class="badge ${item.result()}">${item.result()}</span> <span><bdi class="data">${item.name()}</bdi>@if(!item.note().isEmpty())<span class="hint muted">${item.note()}</span>@endif</span></div></li>
+            <li><div><span class="badge ${item.result().equals("set back") ? "changed" : item.result()}">${item.result()}</span> <span><bdi class="data">${item.name()}</bdi>@if(!item.note().isEmpty())<span class="hint muted">${item.note()}</span>@endif</span></div></li>
           @endfor
         </ul>
         @if(page.plan().moreItems() > 0)

@@ -13,6 +13,9 @@
     <h2 id="step-1"><span class="step">1</span> Choose a point in time</h2>
     <div class="padded stack">
       <p><b>Revision ${Formats.number(page.revision())}</b>${page.laterRevisions() <= 0 ? (page.laterLineages().isPresent() ? ", the last of its lineage." : ", the newest in the backup.") : ", which leaves out " + Formats.count(page.laterRevisions(), "later revision") + "."} Use the slider to pick another. You can <a href="${frame.to("keys").with("at", page.revision()).href()}">browse its keys</a> or see <a href="${frame.to("changes").with("at", page.revision()).href()}">what has changed since</a>.</p>
+      @if(page.damaged())
+        <p class="notice problem" role="alert"><b>This point needs a part of the backup that is damaged.</b> <span>Choose one of the points that <a href="${frame.to("backups").href()}">Backups</a> lists as restorable.</span></p>
+      @endif
       @if(page.laterLineages().isPresent() && page.target() != Target.KEYS)
         <p class="notice warning">${Formats.sentence(page.laterLineages().get())}</p>
       @endif
@@ -35,7 +38,9 @@
   <section class="card" aria-labelledby="step-3">
     <h2 id="step-3"><span class="step">3</span> ${page.target() == Target.KEYS ? (page.kubernetes() ? "Choose the objects" : "Choose the keys") : page.target() == Target.RECOVER ? "Review the plan, then run it as root" : "Run this on the target machine"}</h2>
     <div class="padded stack">
-      @if(page.recovery().isPresent())
+      @if(page.damaged() && page.target() != Target.KEYS)
+        <p>Choose another point first.</p>
+      @elseif(page.recovery().isPresent())
         @template.part.recovery(frame = frame, plan = page.recovery().get(), command = page.command().get())
       @elseif(page.target() != Target.KEYS)
         <form id="command-form" class="stack" action="${frame.to("restore").path()}">
@@ -58,7 +63,7 @@
         <p class="muted">Name objects as for kubectl. A namespace or a CRD comes back with its objects. Unless you choose a point, what is gone comes back as it was before its deletion.</p>
       @elseif(frame.mayChange())
         @template.part.prefixForm(target = frame.restoring("restore-prefix"), prefix = ByteString.EMPTY, button = "Preview…")
-        <p class="muted">Leave the prefix empty for all keys. By default only missing keys are created; the next step has more options.</p>
+        <p class="muted">Leave the prefix empty for all keys. Unless you choose a point, what was deleted there comes back as it was before its deletion. The next step has more options.</p>
       @else
         <p>Only an operator can bring keys back.</p>
       @endif

@@ -301,9 +301,12 @@ final class ApiTest {
                 page -> page.at("/deletions/complete").asBoolean());
     assertThat(rows(moments.path("moments"), "kind", "revision", "text"))
         .contains("deletion " + changed + " 3 keys deleted in /log/gone/");
-    assertThat(
-            rows(moments.at("/deletions/items"), "text", "undo/path", "undo/parameters/deletion"))
-        .contains("3 keys below /log/gone/ " + PROD + "/actions/restore-prefix " + changed);
+    assertThat(rows(moments.at("/deletions/items"), "text", "undo/path", "undo/parameters/at"))
+        .contains(
+            "3 keys below /log/gone/ "
+                + PROD
+                + "/actions/restore-prefix before deletion "
+                + deleted);
   }
 
   @Test

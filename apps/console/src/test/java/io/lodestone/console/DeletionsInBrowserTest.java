@@ -80,7 +80,7 @@ final class DeletionsInBrowserTest {
 
         preview(visitor.open("/"), "/flags/dark-mode").confirm("Bring back").follow("Continue");
         preview(visitor.open(OVERVIEW), "/apisix/routes/")
-            .sees("Creates 3 missing keys", "--at 'before the last deletion'")
+            .sees("Creates 3 missing keys", "--at 'before deletion ")
             .confirm("Bring back");
         preview(visitor.open(RESTORE), "/jobs/")
             .press("Bring back")
@@ -167,7 +167,8 @@ final class DeletionsInBrowserTest {
         preview(visitor.open("/"), "namespace shop")
             .sees("before the deletion of namespace shop")
             .inspect("preview-namespace")
-            .confirm("Bring back")
+            .press("Bring back")
+            .sees("Not everything is back.", "back, but not as before")
             .inspect("namespace-back");
         assertThat(visitor.page().locator("main").innerText().lines().toList())
             .last()
@@ -199,7 +200,7 @@ final class DeletionsInBrowserTest {
             .open(OVERVIEW + "/key?key=/registry/namespaces/shop&at=" + terminating)
             .follow("Bring this back…")
             .press("Bring back")
-            .sees("Not everything is back.", "was already being deleted at this point");
+            .sees("Not everything is back.");
       }
 
       kubernetes.kubectl("delete", "configmap", "single");

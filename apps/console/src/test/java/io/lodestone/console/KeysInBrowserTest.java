@@ -333,7 +333,7 @@ final class KeysInBrowserTest {
           .follow("13 changed")
           .sees("/undo/edited");
       visitor.type("Part of a key name", "edit").press("Filter").seesNo("/undo/gone/");
-      visitor.follow("Bring back the state before this…").confirm("Bring back");
+      visitor.follow("Bring back the state before this…").sees("set back").confirm("Bring back");
     }
     assertThat(etcd.get("/undo/gone/11")).isPresent();
     assertThat(etcd.get("/undo/edited")).contains("old");

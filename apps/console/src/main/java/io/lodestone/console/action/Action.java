@@ -22,13 +22,9 @@ public interface Action {
   /** Passes its operation to the runner, and says what was done. Fails with a reason and a hint. */
   String run(JobRunner runner) throws IOException, InterruptedException;
 
-  /** What {@link #run} has left undone, also if it has failed. */
-  default Remainder remainder() {
-    return Remainder.NONE;
-  }
-
   /**
-   * The parameters that the action has chosen itself, so that its start does what its plan says.
+   * The parameters that {@link #plan} has chosen, so that the start does what the plan says. An
+   * empty value removes one.
    */
   default Map<String, String> chosenParameters() {
     return Map.of();

@@ -26,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -190,7 +189,7 @@ public final class Jobs implements AutoCloseable {
     try {
       audit.append(entry);
       String result = action.run(runner);
-      List<String> missing = visible(runner.missing(), action.remainder().missing());
+      List<String> missing = visible(runner.missing());
       boolean done = missing.isEmpty();
       record(entry.ended(clock.instant(), done ? AuditEntry.DONE : AuditEntry.INCOMPLETE, result));
       return job.with(
@@ -198,7 +197,7 @@ public final class Jobs implements AutoCloseable {
           result,
           Optional.empty(),
           missing,
-          visible(runner.next(), action.remainder().next()));
+          visible(runner.next()));
     } catch (IOException | InterruptedException | RuntimeException e) {
       Failure failure = Failure.of(e);
       record(entry.ended(clock.instant(), AuditEntry.FAILED, failure.message()));
@@ -206,13 +205,13 @@ public final class Jobs implements AutoCloseable {
           State.FAILED,
           "",
           Optional.of(failure),
-          visible(runner.missing(), action.remainder().missing()),
-          visible(runner.next(), action.remainder().next()));
+          visible(runner.missing()),
+          visible(runner.next()));
     }
   }
 
-  private static List<String> visible(List<String> first, List<String> second) {
-    return Stream.concat(first.stream(), second.stream()).map(KeyText::visible).toList();
+  private static List<String> visible(List<String> texts) {
+    return texts.stream().map(KeyText::visible).toList();
   }
 
   /** The action has ended as it has, even if the log cannot say so. */

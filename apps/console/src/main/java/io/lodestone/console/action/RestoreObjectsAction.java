@@ -9,11 +9,13 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
+import io.lodestone.console.text.Link;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.kubernetes.apply.DryRun;
 import io.lodestone.kubernetes.apply.ObjectOutcome;
 import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
 import io.lodestone.kubernetes.apply.ObjectRestore;
+import io.lodestone.kubernetes.apply.ObjectRestorePlan;
 import io.lodestone.kubernetes.apply.ObjectRestoreResult;
 import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.client.ApiServerClient;
@@ -21,13 +23,14 @@ import io.lodestone.kubernetes.client.Kubeconfig;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.kubernetes.resource.ObjectQuery;
-import io.lodestone.repository.LineageResolver;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.repository.Undo;
 import io.lodestone.repository.deletions.Deletion;
 import io.lodestone.repository.deletions.DeletionChoice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +38,9 @@ import java.util.function.Consumer;
 
 /**
  * Creates Kubernetes objects of a backup through the API server, as {@code restore objects} does.
- * The parameter {@code objects} names them as kubectl does. Or {@code key} names one object, or a
- * folder of one type.
+ * Confined to one thread at a time. The parameter {@code objects} names them as kubectl does. Or
+ * {@code key} names one object, or a folder of one type. {@code deletedAt} names an object's
+ * deletion by the revision of its end.
  */
 final class RestoreObjectsAction implements Action {
   private final Cluster cluster;
@@ -44,7 +48,9 @@ final class RestoreObjectsAction implements Action {
   private final KubernetesConfig kubernetes;
   private final ObjectQuery query;
   private final boolean overwrite;
-  private final RestorePoint point;
+  private final Parameters parameters;
+  private RestorePoint point;
+  private List<Deletion> undone = List.of();
 
   RestoreObjectsAction(Cluster cluster, Parameters parameters, Path spool) throws IOException {
     this.cluster = cluster;
@@ -52,7 +58,12 @@ final class RestoreObjectsAction implements Action {
     this.kubernetes = cluster.config().kubernetes();
     this.query = query(cluster, parameters);
     this.overwrite = parameters.flag("overwrite");
-    this.point = RestorePoint.of(cluster, parameters, this::deletion);
+    this.parameters = parameters;
+    this.point = RestorePoint.of(cluster, parameters);
+    Optional<Long> end = parameters.number("deletedAt");
+    if (end.isPresent()) {
+      this.point = beforeDeletionEndingAt(end.get());
+    }
   }
 
   private static ObjectQuery query(Cluster cluster, Parameters parameters) {
@@ -74,11 +85,23 @@ final class RestoreObjectsAction implements Action {
                     "choose an object or a type; a namespace brings back everything in it"));
   }
 
-  private Optional<Deletion> deletion(LineageResolver resolver, RecoveryTarget target)
-      throws IOException {
+  /** An object's key goes last: its deletion may have begun long before, with a mark. */
+  private RestorePoint beforeDeletionEndingAt(long revision) throws IOException {
+    ObjectQuery alone =
+        new ObjectQuery(
+            query.arguments(), query.namespace(), false, false, LabelSelector.EVERYTHING);
     try (SelectedObjects found =
-        KubernetesKeys.source(cluster, resolver, spool).toRestore(query, target)) {
-      return found.deletions().stream().findFirst();
+        source(shownLater -> {})
+            .before(alone, DeletionChoice.LAST.upTo(revision))
+            .orElseThrow(
+                () ->
+                    RequestException.notFound(
+                        "the backup has no deletion of "
+                            + subject()
+                            + " up to revision "
+                            + revision,
+                        "choose a revision or a time instead"))) {
+      return RestorePoint.of(found.lineage(), found.deletions().get(0).undo(), point.warnings());
     }
   }
 
@@ -89,7 +112,9 @@ final class RestoreObjectsAction implements Action {
 
   @Override
   public Map<String, String> chosenParameters() {
-    return point.pinned();
+    Map<String, String> pinned = new HashMap<>(point.pinned(undone));
+    pinned.put("deletedAt", "");
+    return pinned;
   }
 
   @Override
@@ -122,38 +147,56 @@ final class RestoreObjectsAction implements Action {
 
   @Override
   public ActionPlan plan() throws IOException {
-    ShellCommand command =
-        CommandLines.onRepository("restore objects", cluster, point.moment().lineage())
-            .option("--at", point.forCommand(cluster, this::deletion))
-            .words(arguments().toArray(String[]::new));
+    String how =
+        "Writes through the API server, never directly to etcd, and deletes nothing. Data in volumes is not restored.";
+    List<String> warnings = new ArrayList<>();
+    try (SelectedObjects selected = select(warnings::add)) {
+      if (kubernetes.kubeconfig().isEmpty()) {
+        return ActionPlan.of(how).withNotes(point.notes(cluster, warnings)).withCommand(command());
+      }
+      ObjectOutcomes outcomes = new ObjectOutcomes();
+      ObjectRestore restore = restore(selected, outcomes::add);
+      ObjectRestorePlan plan = restore.plan();
+      ObjectRestoreResult expected = restore.preview(plan, DryRun.SERVER).result();
+      requireFound(expected);
+      return ActionPlan.of("Result of a server-side dry run: " + outcomes.summary() + ".", how)
+          .withNotes(point.notes(cluster, warnings))
+          .withItems(outcomes.first(), outcomes.total())
+          .withHarms(plan.harms())
+          .withPrerequisites(expected.absentOwners().stream().map(this::prerequisite).toList())
+          .withCommand(command().option("--kubeconfig", kubernetes.kubeconfig().get()));
+    }
+  }
+
+  private ActionPlan.Prerequisite prerequisite(ObjectRef owner) {
+    return new ActionPlan.Prerequisite(
+        KeyText.visible(owner.toString()),
+        Link.to("/clusters/" + cluster.name() + "/actions/restore-objects")
+            .with("objects", owner.typeAndName())
+            .with("all", "true")
+            .with("lineage", point.lineage()));
+  }
+
+  private ShellCommand command() {
+    ShellCommand command = CommandLines.onRepository("restore objects", cluster, point.lineage());
+    if (!point.at().isEmpty()) {
+      command.option("--at", point.at());
+    }
+    command.words(arguments().toArray(String[]::new));
     if (overwrite) {
       command.words("--overwrite");
     }
     if (!kubernetes.layout().equals(KeyLayout.DEFAULT)) {
       command.option("--etcd-prefix", kubernetes.layout().prefix());
     }
-    String how =
-        "Writes through the API server, never directly to etcd, and deletes nothing. Data in volumes is not restored.";
-    List<String> warnings = new ArrayList<>();
-    try (SelectedObjects selected = select(warnings::add)) {
-      List<String> notes = point.notes(cluster, warnings);
-      if (kubernetes.kubeconfig().isEmpty()) {
-        return ActionPlan.of(how).withNotes(notes).withCommand(command);
-      }
-      ObjectOutcomes outcomes = new ObjectOutcomes();
-      ObjectRestore restore = restore(selected, outcomes::add);
-      requireFound(restore.preview(restore.plan(), DryRun.SERVER).result());
-      return ActionPlan.of("Result of a server-side dry run: " + outcomes.summary() + ".", how)
-          .withNotes(notes)
-          .withItems(outcomes.first(), outcomes.total())
-          .withCommand(command.option("--kubeconfig", kubernetes.kubeconfig().get()));
-    }
+    return command;
   }
 
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
     ObjectOutcomes outcomes = new ObjectOutcomes();
     try (SelectedObjects selected = select(shownInPreview -> {})) {
+      RestorePoint.requireShown(parameters, undone);
       Consumer<ObjectOutcome> progress =
           outcome -> {
             outcomes.add(outcome);
@@ -166,27 +209,25 @@ final class RestoreObjectsAction implements Action {
         runner.advise("to change the kept objects back too, go back and check 'Also overwrite'");
       }
     }
-    return "From revision "
-        + Formats.number(point.moment().revision())
-        + ": "
-        + outcomes.summary()
-        + ".";
+    return "Objects " + point.label() + ": " + outcomes.summary() + ".";
   }
 
+  /** Selects the objects, and takes the point that they have led to. */
   private SelectedObjects select(Consumer<String> warnings) throws IOException {
-    SelectedObjects.Source source =
-        KubernetesKeys.source(cluster, cluster.resolver(point.lineage(), warnings), spool);
-    long revision = point.moment().revision();
-    if (!point.undoesDeletion()) {
-      return source.toRestore(query, RecoveryTarget.of(revision));
-    }
-    return source
-        .before(query, DeletionChoice.after(revision))
-        .orElseThrow(
-            () ->
-                RequestException.notFound(
-                    "the backup has no deletion of " + subject() + " after revision " + revision,
-                    "choose a revision or a time instead"));
+    SelectedObjects selected = source(warnings).toRestore(query, point.target());
+    undone = selected.deletions();
+    // Without a point, a second name may stand for objects that were never deleted.
+    boolean isOneSet =
+        undone.size() == 1 && (query.arguments().size() == 1 || !point.at().isEmpty());
+    Optional<Undo> only = isOneSet ? Optional.of(undone.get(0).undo()) : Optional.empty();
+    point = point.resolved(selected.lineage(), selected.cluster().state().revision(), undone, only);
+    return selected;
+  }
+
+  private SelectedObjects.Source source(Consumer<String> warnings) throws IOException {
+    // Naming the lineage would hide that a point may be a diverged member's.
+    Parameters scope = point.target().revision().isPresent() ? point.inLineage() : parameters;
+    return KubernetesKeys.source(cluster, cluster.resolver(scope, warnings), spool);
   }
 
   private ObjectRestore restore(SelectedObjects selected, Consumer<ObjectOutcome> progress) {
@@ -198,7 +239,7 @@ final class RestoreObjectsAction implements Action {
   private void requireFound(ObjectRestoreResult result) {
     if (result.counts().isEmpty()) {
       throw RequestException.notFound(
-          "the backup has no " + subject() + " at " + point.moment().label(),
+          "the backup has no " + subject() + " " + point.label(),
           "choose an earlier point in time");
     }
   }

@@ -1,7 +1,5 @@
 package io.lodestone.console.action;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.backup.config.RepositorySettings;
@@ -13,14 +11,10 @@ import io.lodestone.console.request.Parameters;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageResolver;
-import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.deletions.DeletedSelection;
 import io.lodestone.repository.deletions.Deletion;
-import io.lodestone.repository.deletions.DeletionChoice;
-import io.lodestone.repository.deletions.DeletionResolver;
-import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.KeysOperation;
+import io.lodestone.restore.KeysPlan;
 import io.lodestone.restore.PartialRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreListener;
@@ -34,78 +28,35 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * Writes the keys below a prefix, or one key, back into the running cluster, as {@code restore
- * keys} does.
+ * keys} does. Confined to one thread at a time.
  */
 final class RestorePrefixAction implements Action {
-  private static final int MOST_NAMED = 5;
-
   private final Cluster cluster;
+  private final Parameters parameters;
   private final boolean singleKey;
   private final ByteString path;
-  private final KeySelection selection;
   private final KeyRestoreRules rules;
   private final Path spoolDirectory;
-  private final RestorePoint point;
-  private Remainder remainder = Remainder.NONE;
+  private RestorePoint point;
+  private List<Deletion> undone = List.of();
 
   RestorePrefixAction(Cluster cluster, Parameters parameters, Path spoolDirectory)
       throws IOException {
     this.cluster = cluster;
+    this.parameters = parameters;
     this.singleKey = !parameters.bytes("key").isEmpty();
     this.path = parameters.bytes(singleKey ? "key" : "prefix");
-    this.selection =
-        singleKey
-            ? new KeySelection(List.of(path), List.of(), List.of())
-            : KeySelection.prefix(path);
     this.rules =
         new KeyRestoreRules(parameters.flag("overwrite"), parameters.flag("deleteExtra"), false);
     this.spoolDirectory = spoolDirectory;
-    this.point = RestorePoint.of(cluster, parameters, this::deletion);
-  }
-
-  private Optional<Deletion> deletion(LineageResolver resolver, RecoveryTarget target)
-      throws IOException {
-    if (DeletionChoice.of(target).isEmpty() && !isGone(resolver.current())) {
-      return Optional.empty();
-    }
-    DeletedSelection deleted =
-        DeletedSelection.of(
-            selection.keys(),
-            selection.prefixes(),
-            DeletionChoice.of(target).orElse(DeletionChoice.LAST));
-    Optional<StateBeforeDeletion> found =
-        new DeletionResolver(cluster.repository(), resolver, spoolDirectory).find(deleted);
-    if (found.isEmpty()) {
-      return Optional.empty();
-    }
-    try (StateBeforeDeletion state = found.get()) {
-      return Optional.of(state.deletions().get(0));
-    }
-  }
-
-  /** Whether {@code restore keys} without a point would go back to before a deletion. */
-  private boolean isGone(Lineage lineage) throws IOException {
-    return !cluster.hasOnlySnapshot()
-        && repository(lineage)
-                .locateKeys(selection, rules, RecoveryTarget.NEWEST, warning -> {})
-                .leftOutRevisions()
-            > 0;
-  }
-
-  private BackupRepository repository(Lineage lineage) {
-    RepositorySettings settings = cluster.backupConfig().repository();
-    BackupRepository repository =
-        RestoreSource.repository(settings.address())
-            .withKeyset(settings.cipher())
-            .withLineage(lineage.toString());
-    return settings.credentials().map(repository::withCredentials).orElse(repository);
+    this.point = RestorePoint.of(cluster, parameters);
   }
 
   @Override
@@ -115,12 +66,13 @@ final class RestorePrefixAction implements Action {
 
   @Override
   public String subject() {
-    return KeyText.of(path) + (singleKey ? "" : "*");
+    // A star at the end stands for a prefix, so that of a key is escaped.
+    return singleKey ? KeyText.of(path).replaceFirst("\\*$", "\\\\x2a") : KeyText.of(path) + "*";
   }
 
   @Override
   public Map<String, String> chosenParameters() {
-    return point.pinned();
+    return point.pinned(undone);
   }
 
   @Override
@@ -134,14 +86,18 @@ final class RestorePrefixAction implements Action {
   @Override
   public ActionPlan plan() throws IOException, InterruptedException {
     List<Item> items = new ArrayList<>();
+    AtomicLong differing = new AtomicLong();
     Consumer<KeyDifference> listing =
         difference -> {
-          if (items.size() < ActionPlan.MOST_ITEMS) {
+          if (differing.incrementAndGet() <= ActionPlan.MOST_ITEMS) {
             items.add(new Item(result(difference.kind()), Formats.key(difference.key()), ""));
           }
         };
     List<String> warnings = new CopyOnWriteArrayList<>();
-    KeyRestoreReport report = restore(listing, text -> {}, warnings::add).plan().keys();
+    KeyRestoreReport report;
+    try (KeysOperation operation = restore(listing, text -> {}, warnings::add).operation()) {
+      report = plan(operation).expected().keys();
+    }
     return ActionPlan.of(
             "Creates "
                 + Formats.count(report.created(), "missing key")
@@ -161,15 +117,21 @@ final class RestorePrefixAction implements Action {
                 + " that had a lease.",
             "The keys are compared again when you confirm. A key that changes after that comparison is not overwritten.")
         .withNotes(point.notes(cluster, warnings))
-        .withItems(
-            items,
-            report.created()
-                + report.overwritten()
-                + report.deleted()
-                + report.kept()
-                + report.extra()
-                + report.leased())
+        .withItems(items, differing.get())
         .withCommand(command());
+  }
+
+  /** Plans the operation, and takes the point that it has found. */
+  private KeysPlan plan(KeysOperation operation) throws IOException, InterruptedException {
+    KeysPlan plan = operation.plan();
+    Lineage lineage =
+        plan.lineage().filter(any -> !cluster.hasOnlySnapshot()).orElse(point.lineage());
+    long revision = plan.expected().revision();
+    // The operation is told its lineage, so it does not refuse a diverged member's point.
+    cluster.resolver(parameters).checkRestorable(cluster.repository().source(lineage).at(revision));
+    undone = plan.deletions();
+    point = point.resolved(lineage, revision, undone, plan.point().undo());
+    return plan;
   }
 
   private String result(KeyDifference.Kind kind) {
@@ -183,10 +145,11 @@ final class RestorePrefixAction implements Action {
     };
   }
 
-  private ShellCommand command() throws IOException {
-    ShellCommand line =
-        CommandLines.onRepository("restore keys", cluster, point.moment().lineage())
-            .option("--at", point.forCommand(cluster, this::deletion));
+  private ShellCommand command() {
+    ShellCommand line = CommandLines.onRepository("restore keys", cluster, point.lineage());
+    if (!point.at().isEmpty()) {
+      line.option("--at", point.at());
+    }
     if (!singleKey) {
       line.option("--prefix", KeyText.of(path));
     }
@@ -202,17 +165,15 @@ final class RestorePrefixAction implements Action {
 
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
-    ListMultimap<KeyDifference.Kind, String> first = ArrayListMultimap.create();
-    Consumer<KeyDifference> naming =
-        difference -> {
-          if (first.get(difference.kind()).size() < MOST_NAMED) {
-            first.put(difference.kind(), Formats.key(difference.key()));
-          }
-        };
-    KeyRestoreReport report = restore(naming, runner::progress, shownInPreview -> {}).run().keys();
-    remainder = remainderOf(report, first);
-    return "From revision "
-        + Formats.number(point.moment().revision())
+    KeyRestoreReport report;
+    try (KeysOperation operation =
+        restore(namedInShortfalls -> {}, runner::progress, shownInPreview -> {}).operation()) {
+      KeysPlan plan = plan(operation);
+      RestorePoint.requireShown(parameters, undone);
+      report = runner.run(operation, plan).keys();
+    }
+    return "Keys "
+        + point.label()
         + ": "
         + Formats.number(report.created())
         + " created, "
@@ -220,43 +181,6 @@ final class RestorePrefixAction implements Action {
         + " overwritten, "
         + Formats.number(report.deleted())
         + " deleted.";
-  }
-
-  private static Remainder remainderOf(
-      KeyRestoreReport report, ListMultimap<KeyDifference.Kind, String> first) {
-    List<String> missing = new ArrayList<>();
-    List<String> next = new ArrayList<>();
-    if (report.kept() > 0) {
-      missing.add(
-          describe(
-              report.kept(), "kept with a newer value", first.get(KeyDifference.Kind.CHANGED)));
-      next.add("to change the kept keys back too, go back and check 'Also overwrite'");
-    }
-    if (report.leased() > 0) {
-      missing.add(
-          describe(
-              report.leased(), "skipped because of a lease", first.get(KeyDifference.Kind.LEASED)));
-      next.add("keys with a lease return when their clients write them again");
-    }
-    if (report.raced() > 0) {
-      missing.add(Formats.count(report.raced(), "key") + " skipped because of concurrent changes");
-      next.add("repeat this to compare the keys that changed meanwhile");
-    }
-    return new Remainder(missing, next);
-  }
-
-  private static String describe(long keys, String why, List<String> first) {
-    return Formats.count(keys, "key")
-        + " "
-        + why
-        + ": "
-        + String.join(", ", first)
-        + (keys > first.size() ? ", …" : "");
-  }
-
-  @Override
-  public Remainder remainder() {
-    return remainder;
   }
 
   private PartialRestore restore(
@@ -284,21 +208,31 @@ final class RestorePrefixAction implements Action {
             differences.accept(difference);
           }
         };
-    Moment moment = point.moment();
-    Restore source =
-        point.undoesDeletion()
-            ? Restore.from(repository(moment.lineage())).at(moment.revision())
-            : Restore.from(
-                RestoreSource.of(
-                    moment.label(),
-                    cluster.repository().source(moment.lineage()).at(moment.revision())));
-    PartialRestore restore =
-        source
-            .reportingTo(listener)
-            .keys(selection)
-            .into(cluster.connection())
-            .withRules(rules)
-            .spoolingTo(spoolDirectory);
-    return point.undoesDeletion() ? restore.undoingDeletionAfter(moment.revision()) : restore;
+    return source()
+        .reportingTo(listener)
+        .keys(
+            singleKey
+                ? new KeySelection(List.of(path), List.of(), List.of())
+                : KeySelection.prefix(path))
+        .into(cluster.connection())
+        .withRules(rules)
+        .spoolingTo(spoolDirectory);
+  }
+
+  /** The console has imported a snapshot file already, and it has no deletions. */
+  private Restore source() throws IOException {
+    if (cluster.hasOnlySnapshot()) {
+      Moment moment = Moment.toRestore(cluster, parameters);
+      return Restore.from(
+          RestoreSource.of(
+              moment.label(), cluster.repository().source(moment.lineage()).at(moment.revision())));
+    }
+    RepositorySettings settings = cluster.backupConfig().repository();
+    BackupRepository repository =
+        RestoreSource.repository(settings.address())
+            .withKeyset(settings.cipher())
+            .withLineage(point.lineage().toString());
+    return Restore.from(settings.credentials().map(repository::withCredentials).orElse(repository))
+        .at(point.target());
   }
 }

@@ -72,8 +72,7 @@ record RecentDeletionSearcher(Path spool) implements BackgroundSearch.Searcher<R
         deletion.keys() == 1 ? deletion.prefix() : deletion.folder(),
         Formats.shortened(KeyText.visible(deletion.subject()), LONGEST_TEXT),
         objects,
-        undo.map(
-            link -> link.with("deletion", deletion.before()).with("lineage", deletion.lineage())));
+        undo.map(link -> link.with("at", deletion.undo()).with("lineage", deletion.lineage())));
   }
 
   private static Link asObjects(Cluster cluster, ObjectQuery query) {
@@ -86,11 +85,7 @@ record RecentDeletionSearcher(Path spool) implements BackgroundSearch.Searcher<R
   /** Empty if the keys cannot be selected without those of an API server. */
   private static Optional<Link> asKeys(Cluster cluster, Deletion deletion) {
     boolean single = deletion.keys() == 1;
-    // A folder that is the root would select far more than was deleted.
-    ByteString path =
-        single || deletion.folder().size() <= Math.max(1, cluster.config().rootPrefix().size())
-            ? deletion.prefix()
-            : deletion.folder();
+    ByteString path = deletion.prefix();
     return KubernetesKeys.isKnownToOverlap(cluster, path)
         ? Optional.empty()
         : Optional.of(action(cluster, "restore-prefix").with(single ? "key" : "prefix", path));

@@ -1,20 +1,25 @@
 package io.lodestone.console.keys;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.settings.Numbers;
 import io.lodestone.settings.Times;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -92,6 +97,17 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
                     RequestException.notFound(
                         "the backup has no base yet", "wait for the agent to take one"));
     return new Moment(lineage, tail.revision(), Optional.empty());
+  }
+
+  /** Returns what can be restored of a lineage without the objects that are known as damaged. */
+  public static List<Range> restorable(Cluster cluster, Lineage lineage) throws IOException {
+    Optional<BackupVerdict> polled =
+        cluster
+            .backupHealth()
+            .flatMap(BackupHealth::verdict)
+            .filter(verdict -> verdict.lineage().equals(lineage));
+    Repository repository = cluster.repository();
+    return repository.restorable(polled.isPresent() ? polled.get() : repository.verdict(lineage));
   }
 
   /** Says how far this moment's backup reaches, if it is behind its cluster. */

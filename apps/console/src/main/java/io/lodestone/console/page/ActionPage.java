@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What an action will do and cost, before it is started.
@@ -44,14 +45,14 @@ public record ActionPage(
     }
     Action action =
         request.services().actions().create(name, request.cluster(), new Parameters(pinned));
-    if (choosesPoint(name)) {
-      pinned.remove("at");
-    } else {
+    if (!choosesPoint(name)) {
       request.moment().ifPresent(moment -> pin(moment, pinned));
     }
+    List<Condition> conditions = action.conditions();
+    ActionPlan plan = action.plan();
     pinned.putAll(action.chosenParameters());
-    return new ActionPage(
-        name, action.title(), action.subject(), action.conditions(), action.plan(), pinned);
+    pinned.values().removeIf(String::isEmpty);
+    return new ActionPage(name, action.title(), action.subject(), conditions, plan, pinned);
   }
 
   /** These look for the deletion of their own keys or objects. */
@@ -80,7 +81,9 @@ public record ActionPage(
   }
 
   private static Action action(ConsoleRequest request, String name) throws IOException {
-    if (choosesPoint(name) && request.parameters().text("deletion").isEmpty()) {
+    if (choosesPoint(name)
+        && Stream.of("deletion", "deletedAt", "undoes")
+            .allMatch(other -> request.parameters().text(other).isEmpty())) {
       String unused = request.parameters().required("at"); // only a preview may leave it open
     }
     return request.services().actions().create(name, request.cluster(), request.parameters());
@@ -101,7 +104,11 @@ public record ActionPage(
         Map.entry("overwrite", "Also overwrite anything that has changed since");
     return switch (action) {
       case "restore-prefix" ->
-          List.of(overwrite, Map.entry("deleteExtra", "Also delete keys that were created since"));
+          // An undo has no time at which other keys were absent.
+          parameters.getOrDefault("at", "").startsWith("before")
+              ? List.of(overwrite)
+              : List.of(
+                  overwrite, Map.entry("deleteExtra", "Also delete keys that were created since"));
       case "restore-objects" -> List.of(overwrite);
       default -> List.of();
     };

@@ -10,6 +10,7 @@ import io.lodestone.console.deletions.RecentDeletion;
 import io.lodestone.console.deletions.RecentDeletions;
 import io.lodestone.console.keys.CaptureTime;
 import io.lodestone.console.keys.KeyReader;
+import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Lineage;
@@ -73,7 +74,7 @@ public record MomentsPage(
     Cluster cluster = request.cluster();
     Lineage lineage = cluster.lineage(request.parameters());
     KeyReader keys = request.services().keys();
-    List<RepositoryDescription.Range> restorable = cluster.repository().restorable(lineage);
+    List<RepositoryDescription.Range> restorable = Moment.restorable(cluster, lineage);
     Optional<Timeline> timeline = Timeline.of(restorable);
     Optional<LogTail> tail = cluster.repository().tail(lineage);
     if (timeline.isEmpty() || tail.isEmpty()) {
@@ -123,7 +124,7 @@ public record MomentsPage(
         request.parameters().flag("all") ? found : found.notable(MOST_DELETIONS));
   }
 
-  private static boolean covers(List<RepositoryDescription.Range> ranges, long revision) {
+  static boolean covers(List<RepositoryDescription.Range> ranges, long revision) {
     return ranges.stream()
         .anyMatch(range -> range.firstRevision() <= revision && revision <= range.lastRevision());
   }

@@ -35,7 +35,9 @@ import java.util.OptionalDouble;
  * @param laterRevisions the revisions of the backup after the moment, which the restore leaves out
  * @param laterLineages a warning if the backup continues in other lineages, which are not counted
  * @param recovery the plan of {@code lodestone recover}, for that target only
- * @param command empty for single keys, which the console brings back itself
+ * @param command empty for single keys, which the console brings back itself, and for a damaged
+ *     point
+ * @param damaged whether the point needs an object that is known as damaged
  * @param lag how far the backup reaches, if it is behind its cluster
  * @param kubernetes whether the running cluster takes objects rather than keys
  * @param recoverable whether {@link Target#RECOVER} can be planned
@@ -56,6 +58,7 @@ public record RestorePage(
     boolean bumpRevision,
     Optional<RecoveryPlan> recovery,
     Optional<String> command,
+    boolean damaged,
     Optional<String> lag,
     @JsonIgnore boolean kubernetes,
     @JsonIgnore boolean recoverable) {
@@ -93,6 +96,8 @@ public record RestorePage(
     String members = known.isPresent() ? known.get() : recordedMembers(cluster, moment);
     String path = parameters.text("path").orElse(target.defaultPath);
     boolean bump = parameters.text("path").isEmpty() || parameters.flag("bumpRevision");
+    boolean damaged =
+        !MomentsPage.covers(Moment.restorable(cluster, moment.lineage()), moment.revision());
     Optional<ShellCommand> command =
         switch (target) {
           case KEYS -> Optional.empty();
@@ -127,8 +132,11 @@ public record RestorePage(
         members,
         path,
         bump,
-        target == Target.RECOVER ? Optional.of(recovery(cluster, moment)) : Optional.empty(),
-        command.map(ShellCommand::toString),
+        target == Target.RECOVER && !damaged
+            ? Optional.of(recovery(cluster, moment))
+            : Optional.empty(),
+        command.filter(any -> !damaged).map(ShellCommand::toString),
+        damaged,
         moment.lag(cluster),
         KubernetesKeys.isKnownToOverlap(cluster, cluster.config().rootPrefix()),
         isRecoverable(cluster));

@@ -21,6 +21,7 @@ import io.lodestone.console.text.Link;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.repository.KeyChange;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Undo;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
@@ -207,17 +208,23 @@ public final class Frame {
 
   /** The action that undoes one revision's changes; empty if it would be refused. */
   public Optional<Link> undo(ChangesPage.Group changes, boolean kubernetes) {
-    long before = changes.write().orElseThrow().revision() - 1;
-    boolean deleted = changes.has(KeyChange.Kind.DELETED);
-    if (!kubernetes && changes.changes().size() == 1) {
-      return Optional.of(action("restore-key").with("key", changes.path()).with("version", before));
+    long revision = changes.write().orElseThrow().revision();
+    Undo undo = Undo.ofChanges(revision, revision);
+    boolean single = changes.changes().size() == 1;
+    if (single && !kubernetes) {
+      return Optional.of(action("restore-prefix").with("key", changes.path()).with("at", undo));
     }
-    // An object's key goes last: by then, a namespace is empty.
-    boolean findsStart =
-        kubernetes && deleted && changes.changes().size() == 1 && parameter("to").isEmpty();
-    return bringBack(changes.path(), kubernetes)
-        .map(link -> link.with("at", findsStart ? "before the last deletion" : before))
-        .map(link -> link.with("overwrite", deleted ? "" : "true"));
+    ByteString shown = request.orElseThrow().prefix();
+    Optional<Link> link =
+        bringBack(shown.startsWith(changes.path()) ? shown : changes.path(), kubernetes);
+    if (!kubernetes) {
+      return link.map(found -> found.with("at", undo));
+    }
+    if (!changes.has(KeyChange.Kind.DELETED)) {
+      return link.map(found -> found.with("at", undo).with("overwrite", "true"));
+    }
+    return link.map(
+        found -> single ? found.without("at").with("deletedAt", revision) : found.with("at", undo));
   }
 
   /**
@@ -236,7 +243,7 @@ public final class Frame {
           moment().isPresent()
               ? moment().get().lineage()
               : cluster.lineage(request.get().parameters());
-      return Timeline.of(cluster.repository().restorable(shown));
+      return Timeline.of(Moment.restorable(cluster, shown));
     } catch (IOException | LodestoneException e) {
       LOG.atDebug().setCause(e).log("no slider for this lineage; the page itself reports why");
       return Optional.empty();

@@ -11,6 +11,7 @@ import io.javalin.http.HttpStatus;
 import io.lodestone.console.monitor.Fleet;
 import io.lodestone.console.request.Failure;
 import io.lodestone.console.request.RequestException;
+import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import java.util.Map;
 
 /** Sends a page or a failure, as HTML or as JSON. Thread-safe. */
@@ -45,6 +46,10 @@ final class Responder {
   void fail(Exception cause, Context http) {
     Failure failure =
         Failure.of(cause instanceof HttpResponseException refused ? explained(refused) : cause);
+    if (cause instanceof AmbiguousDeletionException several) {
+      show(http.status(failure.status()), "choices", new Choices(failure, several.candidates()));
+      return;
+    }
     show(
         http.status(failure.status()),
         "error",
