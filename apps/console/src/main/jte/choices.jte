@@ -6,7 +6,7 @@
 @param Choices page
 @template.part.layout(frame = frame, title = "Which deletion do you mean?", section = "", content = @`
   <div class="narrow">
-    <h1>Which deletion do you mean?</h1>
+    <div class="heading"><h1>Which deletion do you mean?</h1></div>
     <p id="failure" class="notice"><b>Nothing was changed.</b> <span>${Formats.sentence(page.error().message())}</span></p>
     <div class="card">
       <ul class="deletions">

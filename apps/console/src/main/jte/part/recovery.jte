@@ -8,7 +8,7 @@
 @param String command
 !{var point = plan.point();}
 <dl class="plan">
-  <dt>Restores</dt><dd>Revision ${Formats.number(point.revision())}, the state at ${Formats.time(point.stateAt())}. <a href="${frame.here().with("at", "before the last mass deletion").href()}">Use the point before the last mass deletion</a></dd>
+  <dt>Restores</dt><dd>Revision ${Formats.number(point.revision())}, the state at ${Formats.time(point.stateAt())}.</dd>
   <dt>Loses</dt><dd>${point.lostRevisions() > 0 ? Formats.count(point.lostRevisions(), "later revision") + ", and anything" : "Anything"} written after ${Formats.time(point.knownUntil())}.</dd>
   <dt>Continues at</dt><dd>Revision ${Formats.number(plan.newRevision())}, so that no client sees the revision go backwards.</dd>
   <dt>Members</dt><dd>@for(var member : plan.members())<span class="line"><bdi>${KeyText.visible(member.name())}</bdi> <bdi class="data muted">${KeyText.visible(String.join(", ", member.peerUrls()))}</bdi></span>@else The backup records none. Add <code>--initial-cluster</code>, or list the hosts below.@endfor</dd>

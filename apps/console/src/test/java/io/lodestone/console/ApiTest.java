@@ -104,6 +104,7 @@ final class ApiTest {
     await()
         .atMost(Stage.PATIENCE)
         .until(() -> !api.json(PROD + "/moments").path("massDeletions").isEmpty());
+    etcd.fill("/documented/", 200); // or "the last mass deletion" has two meanings in another test
     Map<String, JsonNode> answers = new LinkedHashMap<>();
     answers.put("/jobs/ID", run("inspect", Map.of()));
     assertThat(run("drill", Map.of()).path("state").asText()).isEqualTo("done");

@@ -127,10 +127,9 @@ final class UndoInBrowserTest {
   @Test
   void letsThePersonChooseAmongSeveralDeletions() throws IOException {
     etcd.fill("/queue/old/", 25);
-    etcd.fill("/queue/wanted/", 20);
-    etcd.put("/queue/stays", "1");
     etcd.deletePrefix("/queue/old/");
-    etcd.put("/queue/stays", "2");
+    etcd.fill("/queue/wanted/", 20);
+    etcd.fill("/queue/stays/", 30);
     etcd.deletePrefix("/queue/wanted/");
     awaitBackup();
     Map<ByteString, String> untouched = etcd.everything();

@@ -1,5 +1,7 @@
 package io.lodestone.console.action;
 
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.ReplicaControl;
@@ -8,8 +10,10 @@ import io.lodestone.console.monitor.ReplicaHealth;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.ShellCommand;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,10 +46,21 @@ record ConfiguredReplica(Cluster cluster, Endpoint endpoint) {
   }
 
   <T> T call(Call<T> call) throws InterruptedException {
-    try (EtcdConnection replica =
-        EtcdConnection.open(cluster.config().source().withEndpoints(List.of(endpoint)))) {
+    try (EtcdConnection replica = connect()) {
       return call.on(new ReplicaControl(replica));
     }
+  }
+
+  /** Runs an operation on the replica, which stays connected until that has ended. */
+  <R> R run(JobRunner runner, Function<ReplicaControl, Operation<Plan, R>> operation)
+      throws IOException, InterruptedException {
+    try (EtcdConnection replica = connect()) {
+      return runner.run(operation.apply(new ReplicaControl(replica)));
+    }
+  }
+
+  private EtcdConnection connect() {
+    return EtcdConnection.open(cluster.config().source().withEndpoints(List.of(endpoint)));
   }
 
   ShellCommand command(String name) {

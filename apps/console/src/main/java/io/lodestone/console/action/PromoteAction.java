@@ -3,10 +3,12 @@ package io.lodestone.console.action;
 import io.lodestone.api.KeyText;
 import io.lodestone.client.QuorumProbe;
 import io.lodestone.client.ReplicaControl;
+import io.lodestone.client.ReplicaPromotion;
 import io.lodestone.console.monitor.ReplicaHealth;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.revisions.leases.HolderChanges;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -111,13 +113,17 @@ record PromoteAction(ConfiguredReplica replica, boolean dropLeasedKeys) implemen
   }
 
   @Override
-  public String run(JobRunner runner) throws InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     QuorumProbe source = new QuorumProbe(replica.cluster().config().source());
     ReplicaControl.Promotion promotion =
-        replica.call(
+        replica.run(
+            runner,
             control ->
-                (dropLeasedKeys ? control.withoutLeasedKeys() : control)
-                    .promote(source, ReplicaControl.DEFAULT_BUMP));
+                new ReplicaPromotion(
+                    dropLeasedKeys ? control.withoutLeasedKeys() : control,
+                    Optional.of(source),
+                    ReplicaControl.DEFAULT_BUMP,
+                    /* force= */ false));
     return "It takes writes now, and has everything up to revision "
         + Formats.number(promotion.state().promotionRevision())
         + " of the old cluster."

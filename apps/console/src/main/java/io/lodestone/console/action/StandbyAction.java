@@ -1,11 +1,13 @@
 package io.lodestone.console.action;
 
+import io.lodestone.api.Operation;
 import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.ReplicaHealth;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -79,8 +81,9 @@ record StandbyAction(
   }
 
   @Override
-  public String run(JobRunner runner) throws InterruptedException {
-    ReplicaState state = standby.call(call);
+  public String run(JobRunner runner) throws IOException, InterruptedException {
+    ReplicaState state =
+        standby.run(runner, control -> Operation.atomic(control.target(), () -> call.on(control)));
     return state.paused()
         ? "The standby is paused at revision " + Formats.number(state.revision()) + "."
         : "The standby follows the backup again.";

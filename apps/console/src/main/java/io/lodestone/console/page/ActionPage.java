@@ -101,7 +101,7 @@ public record ActionPage(
   /** The switches that the action has, by parameter. */
   public List<Map.Entry<String, String>> options() {
     Map.Entry<String, String> overwrite =
-        Map.entry("overwrite", "Also overwrite anything that has changed since");
+        Map.entry("overwrite", "Also overwrite those that have changed since");
     return switch (action) {
       case "restore-prefix" ->
           // An undo has no time at which other keys were absent.
