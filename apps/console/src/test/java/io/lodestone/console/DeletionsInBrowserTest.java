@@ -84,7 +84,7 @@ final class DeletionsInBrowserTest {
             .confirm("Bring back");
         preview(visitor.open(RESTORE), "/jobs/")
             .press("Bring back")
-            .sees("Not everything is back.", "newer value: /jobs/a", "of a lease: /jobs/lock")
+            .sees("Not everything is back.", "newer value: /jobs/a", "1 key had a lease")
             .seesNo("Done.")
             .inspect("partly-back");
         visitor

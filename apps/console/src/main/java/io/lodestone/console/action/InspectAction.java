@@ -1,7 +1,13 @@
 package io.lodestone.console.action;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Operation;
+import io.lodestone.api.Plan;
+import io.lodestone.api.RedactedAddresses;
+import io.lodestone.api.Shortfall;
+import io.lodestone.api.Target;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.MemberHealth;
@@ -48,7 +54,7 @@ record InspectAction(Cluster cluster) implements Action {
   }
 
   @Override
-  public String run(JobRunner runner) throws InterruptedException {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     long quota =
         cluster
             .health()
@@ -61,12 +67,12 @@ record InspectAction(Cluster cluster) implements Action {
             : ClusterInspections.withConsistency(quota, ClusterInspections.MAX_HASH_BYTES);
     InspectionRun run = inspections.run(cluster.config().source(), cluster.clock());
     cluster.inspected(run);
+    Optional<Failure> unused = runner.run(new Keeping(cluster, run));
     return "Found "
         + Formats.count(run.count(Verdict.PROBLEM), "problem")
         + " and "
         + Formats.count(run.count(Verdict.WARNING), "warning")
-        + "."
-        + keep(run);
+        + ".";
   }
 
   /** Whether the console's user may read one prefix only. */
@@ -74,18 +80,42 @@ record InspectAction(Cluster cluster) implements Action {
     return !cluster.config().rootPrefix().isEmpty();
   }
 
-  /**
-   * Says so if the repository does not take the findings, which may be read-only for the console.
-   */
-  private String keep(InspectionRun run) {
-    Optional<Lineage> lineage = cluster.backupHealth().flatMap(BackupHealth::lineage);
-    try {
-      if (lineage.isPresent()) {
-        new InspectionHistory(cluster.repository()).add(lineage.get(), run);
+  /** Adds findings to the repository, which may be read-only for the console. */
+  private record Keeping(Cluster cluster, InspectionRun findings)
+      implements Operation<Plan, Optional<Failure>> {
+    @Override
+    public Plan plan() {
+      return new Plan.Simple(
+          cluster.config().backup().stream()
+              .<Target>map(
+                  backup ->
+                      new Target.Backup(RedactedAddresses.text(backup.repository().address())))
+              .toList(),
+          List.of());
+    }
+
+    @Override
+    public Optional<Failure> act(Plan plan, Consent consent) {
+      Optional<Lineage> lineage = cluster.backupHealth().flatMap(BackupHealth::lineage);
+      try {
+        if (lineage.isPresent()) {
+          new InspectionHistory(cluster.repository()).add(lineage.get(), findings);
+        }
+        return Optional.empty();
+      } catch (IOException | LodestoneException e) {
+        return Optional.of(Failure.of(e));
       }
-      return "";
-    } catch (IOException | LodestoneException e) {
-      return " The findings could not be saved to the repository: " + Failure.of(e).message();
+    }
+
+    @Override
+    public List<Shortfall> prove(Plan plan, Optional<Failure> failure) {
+      return failure.stream()
+          .map(
+              cause ->
+                  new Shortfall(
+                      "the findings could not be saved to the repository: " + cause.message(),
+                      cause.hint()))
+          .toList();
     }
   }
 }

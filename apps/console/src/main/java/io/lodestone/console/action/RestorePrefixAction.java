@@ -172,6 +172,11 @@ final class RestorePrefixAction implements Action {
       RestorePoint.requireShown(parameters, undone);
       report = runner.run(operation, plan).keys();
     }
+    if (report.leased() > 0) {
+      runner.advise(
+          Formats.count(report.leased(), "key")
+              + " had a lease; such a key returns when its client writes it again");
+    }
     return "Keys "
         + point.label()
         + ": "
