@@ -125,7 +125,9 @@ final class NamedClusterCommandsTest {
           .startsWith("30 of 30 keys that begin with /app/ were deleted; revision 32,")
           .contains("is kept until");
 
-      run(message.get("command").asText().replaceFirst("^lodestone ", "")).succeeded();
+      String command = message.get("command").asText();
+      assertThat(command).endsWith(" --at 'before deletion from 33'");
+      run(command.replaceAll("^lodestone | '[^']*'$", ""), "before deletion from 33").succeeded();
 
       assertThat(etcd.etcdctl("get", "--prefix", "/app/", "--keys-only").lines())
           .filteredOn(line -> !line.isEmpty())

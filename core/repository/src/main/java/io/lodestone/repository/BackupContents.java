@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
@@ -111,18 +112,23 @@ public final class BackupContents {
     history(key, 0, Long.MAX_VALUE, (version, row) -> visitor.version(version));
   }
 
-  /** The versions of a key with revisions in {@code (after, last]}, with values, oldest first. */
-  public void history(ByteString key, long after, long last, VersionValueVisitor visitor)
+  /**
+   * The versions of a key with revisions in {@code (after, last]}, with values, oldest first.
+   * Returns false if damage may have hidden some.
+   */
+  @CanIgnoreReturnValue
+  public boolean history(ByteString key, long after, long last, VersionValueVisitor visitor)
       throws IOException {
-    history(KeyRange.single(key), after, last, visitor);
+    return history(KeyRange.single(key), after, last, visitor);
   }
 
   /** The same for all keys of a range. */
-  public void history(KeyRange keys, long after, long last, VersionValueVisitor visitor)
+  @CanIgnoreReturnValue
+  public boolean history(KeyRange keys, long after, long last, VersionValueVisitor visitor)
       throws IOException {
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
     recoveryPoints.newest().ifPresent(range -> range.requireKept(keys));
-    new KeyHistory(reader, log, keys, last).visit(recoveryPoints, after, visitor);
+    return new KeyHistory(reader, log, keys, last).visit(recoveryPoints, after, visitor);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupContents.VersionValueVisitor;
@@ -30,6 +31,7 @@ final class KeyHistory {
   private final EntryLog log;
   private final KeyRange keys;
   private final long lastRevision;
+  private boolean isComplete = true;
 
   KeyHistory(LineageReader reader, EntryLog log, KeyRange keys, long lastRevision) {
     this.reader = reader;
@@ -38,7 +40,9 @@ final class KeyHistory {
     this.lastRevision = lastRevision;
   }
 
-  void visit(RecoveryPointIndex recoveryPoints, long after, VersionValueVisitor visitor)
+  /** Returns false if damage may have hidden versions. */
+  @CanIgnoreReturnValue
+  boolean visit(RecoveryPointIndex recoveryPoints, long after, VersionValueVisitor visitor)
       throws IOException {
     long shown = after;
     if (!recoveryPoints.damage().isEmpty()) {
@@ -60,6 +64,7 @@ final class KeyHistory {
       visit(query(first, range.lastSeq(), shown), visitor);
       shown = Math.max(shown, range.end().revision());
     }
+    return isComplete;
   }
 
   private Query query(long fromSeq, long toSeq, long after) {
@@ -90,6 +95,7 @@ final class KeyHistory {
   }
 
   private void warn(List<Damage> damage) {
+    isComplete = false;
     reader.listener().ifPresent(told -> told.found(log, damage, "versions may be missing"));
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Shortfall;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.cli.option.KubernetesStorageOptions;
 import io.lodestone.cli.option.ObjectQueryOptions;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Spec;
       "Versions that come from a base have no timestamp. JSON output has one object"
           + " per line. JSON and YAML include the values.",
       "The version at which an object's deletion began is marked.",
-      "Exits with 1 if there are no versions."
+      "Exits with 1 if there are no versions, and with 3 if damage may hide some."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -75,6 +76,7 @@ public final class BackupHistoryCommand implements Callable<Ending> {
   @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
 
   private long printed;
+  private boolean isComplete = true;
 
   @Override
   public Ending call() throws IOException {
@@ -109,6 +111,13 @@ public final class BackupHistoryCommand implements Callable<Ending> {
       key = backup.layout().key(selection.named().get(0));
       printVersions(backup, present, key, selection.patterns().get(0).version(), problems);
     }
+    if (!isComplete) {
+      return Ending.with(
+          List.of(
+              new Shortfall(
+                  "the backup is damaged, so versions of " + KeyText.of(key) + " may be missing",
+                  "read it from a second repository, if there is one")));
+    }
     if (printed == 0) {
       command
           .commandLine()
@@ -134,23 +143,25 @@ public final class BackupHistoryCommand implements Callable<Ending> {
       throws IOException {
     DeletionTracker deletion = backup.newDeletionTracker();
     if (output.isTable() || values.showsBytes()) {
-      backup
-          .contents()
-          .history(
-              key,
-              0,
-              Long.MAX_VALUE,
-              (version, row) -> print(version, row, Optional.empty(), deletion.next(row)));
+      isComplete &=
+          backup
+              .contents()
+              .history(
+                  key,
+                  0,
+                  Long.MAX_VALUE,
+                  (version, row) -> print(version, row, Optional.empty(), deletion.next(row)));
       return;
     }
-    backup.history(
-        key,
-        present,
-        apiVersion,
-        (version, row, object) -> {
-          object.ifPresent(value -> problems.check(key, value));
-          print(version, row, object.map(values.secrets()::shown), deletion.next(row));
-        });
+    isComplete &=
+        backup.history(
+            key,
+            present,
+            apiVersion,
+            (version, row, object) -> {
+              object.ifPresent(value -> problems.check(key, value));
+              print(version, row, object.map(values.secrets()::shown), deletion.next(row));
+            });
   }
 
   private void print(

@@ -161,6 +161,14 @@ final class UndoneKeysTest {
     }
   }
 
+  @Test
+  void reportsHistoryThatDamageMayHaveCut() {
+    Cli.Outcome history = Cli.run("backup", "history", "/old/130", "--repository", repository());
+
+    assertThat(history.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+    assertThat(history.err()).contains("versions of /old/130 may be missing");
+  }
+
   private Expected cause(Accident accident, String root, String other) {
     if (accident == Accident.AFTER_ANOTHER_DELETION) {
       keys(root).subList(0, 25).forEach(this::delete);

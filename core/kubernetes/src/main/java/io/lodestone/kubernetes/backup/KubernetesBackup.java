@@ -1,5 +1,6 @@
 package io.lodestone.kubernetes.backup;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
@@ -44,12 +45,14 @@ public record KubernetesBackup(BackupContents contents, KeyLayout layout, Storag
    *
    * @param present tells the API versions of built-in types
    * @param version the API version to show; empty for the preferred one
+   * @return false if damage may have hidden versions
    */
-  public void history(
+  @CanIgnoreReturnValue
+  public boolean history(
       ByteString key, ClusterObjects present, Optional<String> version, HistoryVisitor visitor)
       throws IOException {
     NavigableMap<Long, CustomResourceDefinition> definitions = definitionsOf(key, present.state());
-    contents.history(
+    return contents.history(
         key,
         0,
         Long.MAX_VALUE,
