@@ -39,6 +39,14 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
     members = List.copyOf(members);
   }
 
+  /** Reads the members of a lineage's newest base, or those that its agent has reported since. */
+  public static RecordedMembers newest(RepositorySource lineage)
+      throws IOException, InterruptedException {
+    try (RevisionStream base = lineage.readingAhead(0).openAtBase(StreamItem.Reason.INITIAL)) {
+      return read(base, lastReported(lineage));
+    }
+  }
+
   /**
    * Reads {@code base} up to its first row.
    *

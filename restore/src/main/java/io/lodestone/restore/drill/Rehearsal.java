@@ -8,8 +8,6 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.kubeadm.ApiServer;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +69,10 @@ public record Rehearsal(
       steps.accept("checking the kept files");
       RecoveryReadiness readiness =
           RecoveryReadiness.of(
-              repository.fileSets(), members(source), clock.instant(), scratch.path());
+              repository.fileSets(),
+              RecordedMembers.newest(source),
+              clock.instant(),
+              scratch.path());
       List<KeptMachine> machines = readiness.machines();
       checks.addAll(readiness.checks());
       steps.accept("restoring the data");
@@ -98,13 +99,6 @@ public record Rehearsal(
               outcome.names(RehearsalCheck.Result.FAILED),
               outcome.names(RehearsalCheck.Result.SKIPPED)));
       return outcome;
-    }
-  }
-
-  private static RecordedMembers members(RepositorySource source)
-      throws IOException, InterruptedException {
-    try (RevisionStream base = source.readingAhead(0).openAtBase(StreamItem.Reason.INITIAL)) {
-      return RecordedMembers.read(base, RecordedMembers.lastReported(source));
     }
   }
 

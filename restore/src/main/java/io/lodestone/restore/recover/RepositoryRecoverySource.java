@@ -51,8 +51,6 @@ import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.PointData;
 import io.lodestone.restore.users.UserChanges;
 import io.lodestone.restore.users.UserHistory;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -347,10 +345,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
   @Override
   public RecordedMembers members(RecoveryPlan.Point point)
       throws IOException, InterruptedException {
-    RepositorySource newest = repository().source(lineageOf(point));
-    try (RevisionStream base = newest.openAtBase(StreamItem.Reason.INITIAL)) {
-      return RecordedMembers.read(base, RecordedMembers.lastReported(newest));
-    }
+    return RecordedMembers.newest(repository().source(lineageOf(point)));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -83,13 +84,14 @@ record CompactAction(Cluster cluster, long revision) implements Action {
 
   /** Does not wait until the rows are deleted, which may take longer than a call may. */
   @Override
-  public String run(JobRunner runner) {
+  public String run(JobRunner runner) throws IOException, InterruptedException {
     CompactionResponse unused =
-        cluster
-            .connection()
-            .write(
-                KVGrpc.getCompactMethod(),
-                CompactionRequest.newBuilder().setRevision(revision).build());
+        runner.runAtomic(
+            cluster,
+            connection ->
+                connection.write(
+                    KVGrpc.getCompactMethod(),
+                    CompactionRequest.newBuilder().setRevision(revision).build()));
     return "The history now starts at revision "
         + Formats.number(revision)
         + ". The members delete the old versions in the background.";

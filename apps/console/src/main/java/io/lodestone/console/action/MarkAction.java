@@ -1,7 +1,6 @@
 package io.lodestone.console.action;
 
 import io.lodestone.api.Operation;
-import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.Target;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
@@ -61,10 +60,7 @@ record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Acti
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
     return runner.run(
-        Operation.atomic(
-            new Target.Backup(
-                RedactedAddresses.text(cluster.backupConfig().repository().address())),
-            this::write));
+        Operation.atomic(new Target.Backup(cluster.repository().location()), this::write));
   }
 
   private String write() throws IOException {

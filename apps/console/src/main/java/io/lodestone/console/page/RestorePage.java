@@ -13,15 +13,12 @@ import io.lodestone.console.text.ShellCommand;
 import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.RecoverySource;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -145,11 +142,8 @@ public record RestorePage(
   /** Returns the backup's voters as {@code --initial-cluster} takes them; empty unless certain. */
   private static String recordedMembers(Cluster cluster, Moment moment)
       throws IOException, InterruptedException {
-    RepositorySource source = cluster.repository().source(moment.lineage());
-    try (RevisionStream base = source.readingAhead(0).openAtBase(StreamItem.Reason.INITIAL)) {
-      RecordedMembers members = RecordedMembers.read(base, RecordedMembers.lastReported(source));
-      return members.reliable() ? InitialCluster.format(members.namedVoters()) : "";
-    }
+    RecordedMembers members = RecordedMembers.newest(cluster.repository().source(moment.lineage()));
+    return members.reliable() ? InitialCluster.format(members.namedVoters()) : "";
   }
 
   private static boolean isRecoverable(Cluster cluster) {
