@@ -254,6 +254,19 @@ final class DeletedObjectsTest {
   }
 
   @Test
+  void refusesToUndoDeletionThatNeverHappened() throws Exception {
+    cluster.kubectl("create configmap never-deleted");
+    deleteAnotherNamespace();
+    agent.catchUp();
+
+    Cli.Outcome refused =
+        tryRestore("cm/never-deleted --overwrite", "--at=before the last deletion");
+
+    assertThat(refused.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(refused.err()).contains("no deletion of the selected objects");
+  }
+
+  @Test
   void offersDefinitionThatWasDeletedLater() throws Exception {
     install("undefined");
     cluster.kubectl("delete namespace undefined");

@@ -1,6 +1,7 @@
 package io.lodestone.kubernetes.backup;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.kubernetes.backup.ObjectScopes.Part;
 import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.resource.BuiltInTypes;
@@ -75,16 +76,24 @@ public final class SelectedObjects implements AutoCloseable {
 
     /** The objects to show. */
     public SelectedObjects toRead(ObjectQuery query, RecoveryTarget target) throws IOException {
-      Optional<SelectedObjects> found = beforeOwnDeletion(query, target);
+      Optional<SelectedObjects> found =
+          DeletionChoice.of(target).isEmpty()
+              ? Optional.empty()
+              : deletions().orWholeCluster(() -> beforeOwnDeletion(query, target));
       return found.isPresent() ? found.get() : at(resolver.toRead(target), query);
     }
 
     /** The objects to restore. Without a point, what is gone is taken from before its deletion. */
     public SelectedObjects toRestore(ObjectQuery query, RecoveryTarget target) throws IOException {
-      Optional<SelectedObjects> found = beforeOwnDeletion(query, target);
-      if (found.isPresent()) {
-        return found.get();
+      if (DeletionChoice.of(target).isPresent()) {
+        return beforeOwnDeletion(query, target)
+            .orElseThrow(
+                () ->
+                    new LodestoneException(
+                        "the backup has no deletion of the selected objects",
+                        "check the names and the namespace, or choose a revision or a time"));
       }
+      Optional<SelectedObjects> found = Optional.empty();
       RepositorySource point = resolver.toRestore(target);
       if (target.equals(RecoveryTarget.NEWEST)) {
         try (SelectedObjects newest = at(point, query)) {
@@ -105,22 +114,15 @@ public final class SelectedObjects implements AutoCloseable {
 
     private Optional<SelectedObjects> beforeOwnDeletion(ObjectQuery query, RecoveryTarget target)
         throws IOException {
-      if (DeletionChoice.of(target).isEmpty()) {
-        return Optional.empty();
+      DeletionChoice choice = DeletionChoice.of(target).orElseThrow();
+      try {
+        return before(query, choice);
+      } catch (UnknownTypeException e) {
+        // The short names of a CRD are gone with it, but the cluster's own point has them.
+        try (SelectedObjects then = at(resolver.toRead(target), query)) {
+          return search(query, then, choice, part -> true);
+        }
       }
-      return deletions()
-          .orWholeCluster(
-              () -> {
-                try {
-                  return before(query, DeletionChoice.of(target).get());
-                } catch (UnknownTypeException e) {
-                  // The short names of a CRD are gone with it, but the cluster's own point has
-                  // them.
-                  try (SelectedObjects then = at(resolver.toRead(target), query)) {
-                    return search(query, then, DeletionChoice.of(target).get(), part -> true);
-                  }
-                }
-              });
     }
 
     private Optional<SelectedObjects> search(

@@ -160,6 +160,15 @@ public final class DeletionHistory {
     if (last.start.isPresent()) {
       requireVisibleMark(last.start.get().own(), candidates);
     }
+    OwnerMarks.possiblyWaiting(last.incident.revision() + 1, contents)
+        .forEach(
+            (namespace, update) -> {
+              String text =
+                  "before an update of "
+                      + ObjectStorage.DEFAULT.show(namespace)
+                      + ", which is encrypted and may be Terminating";
+              candidates.add(0, new Candidate(lineage, Long.toString(update - 1), text));
+            });
     if (candidates.size() > 1) {
       throw new AmbiguousDeletionException(
           "'the last mass deletion' may mean several points of this cluster", candidates);

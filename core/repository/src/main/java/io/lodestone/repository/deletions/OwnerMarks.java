@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
  * since the owner is certainly intact before it. Confined to one thread.
  */
 final class OwnerMarks {
+  private static final ByteString ENCRYPTED = ByteString.copyFromUtf8("k8s:enc:");
+
   private final ObjectStorage storage;
   private final Map<ByteString, Mark> marks = new HashMap<>();
 
@@ -58,6 +62,40 @@ final class OwnerMarks {
       }
     }
     return List.of();
+  }
+
+  /**
+   * Returns the encrypted namespaces that may have been terminating since a revision, each with its
+   * first update since. One that waits for its pods has lost no key, but has a mark and a status.
+   */
+  static Map<ByteString, Long> possiblyWaiting(long after, BackupContents contents)
+      throws IOException {
+    ByteString folder = ByteString.copyFromUtf8(KeyGroup.REGISTRY + KeyGroup.NAMESPACES + "/");
+    BackupState newest = contents.newest();
+    if (!newest.covers(KeyRange.prefix(folder))
+        || newest
+            .get(folder.concat(ByteString.copyFromUtf8("kube-system")))
+            .filter(row -> row.keyValue().getValue().startsWith(ENCRYPTED))
+            .isEmpty()) {
+      return Map.of();
+    }
+    Map<ByteString, Long> first = new HashMap<>();
+    Map<ByteString, Long> waiting = new LinkedHashMap<>();
+    contents.history(
+        KeyRange.prefix(folder),
+        after,
+        Long.MAX_VALUE,
+        (version, row) -> {
+          if (row.getVersion() <= 1) {
+            first.remove(row.getKey());
+            waiting.remove(row.getKey());
+          } else if (first.containsKey(row.getKey())) {
+            waiting.put(row.getKey(), first.get(row.getKey()));
+          } else {
+            first.put(row.getKey(), version.revision());
+          }
+        });
+    return waiting;
   }
 
   /** Takes a put of a namespace or CRD. */

@@ -207,6 +207,24 @@ final class DeletionFinderTest {
   }
 
   @Test
+  void listsEncryptedNamespaceThatMayStillWait() throws Exception {
+    log.put("/registry/namespaces/kube-system", ENCRYPTED);
+    log.put(SHOP, ENCRYPTED);
+    putAll("/routes/", 30);
+    long older = log.revision();
+    deleteAll("/routes/", 0, 30);
+    log.pass(3600);
+    assertThat(wholeCluster()).isEqualTo(older);
+
+    long intact = log.revision();
+    log.put(SHOP, ENCRYPTED + "marked");
+    log.put(SHOP, ENCRYPTED + "waits for pods");
+
+    assertThat(candidates(this::wholeCluster))
+        .containsExactly(Long.toString(intact), Long.toString(older));
+  }
+
+  @Test
   void startsWholeClusterBeforeMarkOfDefinition() throws Exception {
     String definition =
         "/registry/apiextensions.k8s.io/customresourcedefinitions/shops.example.com";
