@@ -68,8 +68,6 @@ import picocli.CommandLine.Spec;
       "      --repository s3://backups/prod --kubeconfig admin.conf"
     })
 public final class RestoreObjectsCommand implements Callable<Ending> {
-  static final String AT_DELETION = "--at 'before the last deletion'";
-
   @Spec private CommandSpec command;
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
 
