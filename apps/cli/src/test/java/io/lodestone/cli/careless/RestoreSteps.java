@@ -2,6 +2,7 @@ package io.lodestone.cli.careless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.cli.Cli;
 import io.lodestone.sandbox.EtcdRelease;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +44,23 @@ final class RestoreSteps {
     }
   }
 
-  /** Without machines to recover, only a rehearsal is possible. */
+  /** Without machines, only a rehearsal is possible, and only its check of the data can pass. */
   static void rehearseRecovery(Site site) throws Exception {
     Aim aim = Aim.draw(site);
-    if (aim.type(site, "recover --rehearse --etcd-binary " + EtcdRelease.of("3.5").etcd())
-        .succeeded()) {
+    String line =
+        "recover --rehearse --output json --etcd-binary "
+            + EtcdRelease.of("3.5").etcd()
+            + " "
+            + aim.options();
+    site.shell().note("  " + aim.machine() + "$ lodestone " + line);
+    Cli.Outcome outcome = site.shell().askOn(aim.machine(), line);
+    assertThat(outcome.exitCode())
+        .as("the exit code of a rehearsal without kept files")
+        .isNotZero();
+    boolean restored =
+        !outcome.out().isEmpty() && outcome.json().at("/checks/0/result").asText().equals("passed");
+    site.shell().count(line, restored);
+    if (restored) {
       aim.assertKeysetOpens();
     }
   }
