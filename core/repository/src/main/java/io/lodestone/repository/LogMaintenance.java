@@ -82,11 +82,15 @@ final class LogMaintenance {
       throws IOException, InterruptedException {
     storage.announceSpans();
     storage.announceContents();
-    // Each entry is read three times: to group it, to merge it, and to compare the result.
-    EntryLog log = new EntryLog(storage.cachingStore(), storage.cipher(), lineage.toString());
     try (CompactionNotice notice =
             CompactionNotice.post(storage.log(lineage), settings.clock().instant());
         PartUploader uploader = new PartUploader(storage.store(), settings.uploads())) {
+      // Each entry is read three times: to group it, to merge it, and to compare the result.
+      EntryLog log =
+          new EntryLog(
+              notice.guard(storage.cachingStore(), settings.clock()),
+              storage.cipher(),
+              lineage.toString());
       SpanMerge merge = new SpanMerge(log, settings, uploader);
       return new LogCompactor(log, levels, merge, notice, damage).compact();
     }

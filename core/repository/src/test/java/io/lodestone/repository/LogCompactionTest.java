@@ -9,6 +9,7 @@ import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
@@ -28,9 +29,12 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,9 +132,36 @@ final class LogCompactionTest {
     assertThat(count(store, NAMES.compactions())).isZero();
   }
 
+  @Test
+  void deletesNothingAfterASuspensionOfOverADay() throws Exception {
+    ObjectStore store = written();
+    long entries = count(store, NAMES.entries());
+    AtomicReference<Instant> now = new AtomicReference<>(Histories.SMALL_PARTS.clock().instant());
+    ObjectStore suspending =
+        new ForwardingStore(store) {
+          @Override
+          public boolean create(String name, ByteString bytes) throws IOException {
+            if (name.startsWith(NAMES.spans())) {
+              now.updateAndGet(time -> time.plus(Duration.ofDays(3)));
+            }
+            return super.create(name, bytes);
+          }
+        };
+    InstantSource time = now::get;
+
+    assertThatThrownBy(() -> compactBy(suspending, time.withZone(ZoneOffset.UTC)))
+        .hasMessageContaining("over a day ago");
+
+    assertThat(count(store, NAMES.entries())).isEqualTo(entries);
+    checkSame(store);
+  }
+
   private static void compactAt(ObjectStore store, Duration fromNow) throws Exception {
+    compactBy(store, Clock.offset(Histories.SMALL_PARTS.clock(), fromNow));
+  }
+
+  private static void compactBy(ObjectStore store, Clock later) throws Exception {
     WriterSettings now = Histories.SMALL_PARTS;
-    Clock later = Clock.offset(now.clock(), fromNow);
     WriterSettings settings =
         new WriterSettings(
             now.partBytes(),

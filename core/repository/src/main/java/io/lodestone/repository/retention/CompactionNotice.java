@@ -4,12 +4,15 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,6 +84,33 @@ public final class CompactionNotice implements AutoCloseable {
     } catch (MissingObjectException e) {
       // Another process has just deleted it.
       return true;
+    }
+  }
+
+  /**
+   * Returns a store that refuses changes once this notice is old by {@code clock}, as after a long
+   * suspension. Others may then be about to use what this process would delete.
+   */
+  public ObjectStore guard(ObjectStore store, Clock clock) {
+    return new ForwardingStore(store) {
+      @Override
+      public boolean create(String object, ByteString bytes) throws IOException {
+        requireValid(clock);
+        return super.create(object, bytes);
+      }
+
+      @Override
+      public void delete(String object) throws IOException {
+        requireValid(clock);
+        super.delete(object);
+      }
+    };
+  }
+
+  private void requireValid(Clock clock) throws IOException {
+    if (clock.instant().isAfter(posted.plus(LONGEST))) {
+      throw new IOException(
+          "the compaction began over a day ago, and has stopped; start a new one");
     }
   }
 
