@@ -193,8 +193,9 @@ final class BadDayTest {
     assertThat(run("backup get later").succeeded().errBesidesLag()).isEmpty();
     assertThat(describe().path("fine").asBoolean()).isTrue();
 
-    assertThat(run("backup drop --lineage " + emptyLineage).succeeded().err())
-        .contains("add --yes");
+    Cli.Outcome unconfirmed = run("backup drop --lineage " + emptyLineage);
+    assertThat(unconfirmed.exitCode()).isEqualTo(1);
+    assertThat(unconfirmed.err()).contains("pass --yes");
     assertThat(run("backup list").out()).contains(emptyLineage);
     run("backup drop --yes --lineage " + emptyLineage).succeeded();
     assertThat(run("backup list").out()).doesNotContain(emptyLineage).contains(old);

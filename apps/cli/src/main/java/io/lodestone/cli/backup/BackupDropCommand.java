@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Deletes an entire lineage that is no longer being written. Retention never does" + " this.",
-      "Without --yes it only shows what would be deleted. A lineage with marked revisions is refused."
+      "Shows what would be deleted, and asks first. A lineage with marked revisions is refused."
     },
     footerHeading = "%nExample:%n",
     footer =
@@ -47,7 +47,7 @@ public final class BackupDropCommand implements Callable<Ending> {
       description = "the lineage to delete, as shown by 'backup list'")
   private String lineage = "";
 
-  @Option(names = "--yes", description = "really delete it; this cannot be undone")
+  @Option(names = "--yes", description = "do not ask; the deletion cannot be undone")
   private boolean confirmed;
 
   @Override
@@ -56,7 +56,7 @@ public final class BackupDropCommand implements Callable<Ending> {
     try (Repository opened = repository.open()) {
       Lineage chosen = opened.resolver(clock).naming(Optional.of(lineage)).current();
       return Runner.of(command)
-          .dryRun(!confirmed)
+          .confirmed(confirmed)
           .run(
               new DropLineage(opened, chosen, Program.of(command).seenEntries(), clock),
               new Display());
@@ -65,12 +65,10 @@ public final class BackupDropCommand implements Callable<Ending> {
 
   private final class Display implements Presenter<DropLineage.Planned, Long> {
     @Override
-    public void printDryRun(DropLineage.Planned plan) {
-      output.print(describe(plan.contents()).fact("dropped", false));
-      command
-          .commandLine()
-          .getErr()
-          .println("hint:  nothing was deleted; add --yes to delete this lineage");
+    public void showPlan(DropLineage.Planned plan) {
+      if (!confirmed) {
+        output.print(describe(plan.contents()).fact("dropped", false));
+      }
     }
 
     @Override
