@@ -798,7 +798,7 @@
               <legacyMode>true</legacyMode>
               <detectOfflineLinks>false</detectOfflineLinks>
               <use>false</use>
-              <bottom>Only packages and types marked "Supported API" keep their signatures. All others are internal.</bottom>
+              <bottom>Only the names that the manual shows keep their signatures. All others are internal.</bottom>
               <!-- Generated from etcd's protos, which document them. -->
               <excludePackageNames>io.lodestone.api.*</excludePackageNames>
               <additionalJOptions>
