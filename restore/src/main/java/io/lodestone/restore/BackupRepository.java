@@ -200,8 +200,7 @@ public final class BackupRepository extends RestoreSource {
       RecoveryTarget point,
       Consumer<String> warnings)
       throws IOException {
-    DeletedKeys keys =
-        new DeletedKeys(selection, rules.deleteExtra(), point, Optional.empty(), Long.MAX_VALUE);
+    DeletedKeys keys = new DeletedKeys(selection, rules.deleteExtra(), point, Long.MAX_VALUE);
     try (Repository repository = open(openStore(), warnings)) {
       Repository view = repository.forReport();
       Optional<StateBeforeDeletion> found =

@@ -33,7 +33,7 @@ final class DeletedKeys {
   private final KeySelection selection;
   private final boolean emptyPrefixes;
   private final RecoveryTarget asked;
-  private final Optional<DeletionChoice> choice;
+
   private final long upTo;
   private final List<ByteString> partlyPresent = new ArrayList<>();
   private Map<ByteString, Long> newestWrites = Map.of();
@@ -42,19 +42,12 @@ final class DeletedKeys {
   /**
    * @param emptyPrefixes whether a prefix that lacks keys is wanted as it is
    * @param asked the point as a person named it
-   * @param choice replaces the deletion that {@code asked} means
    * @param upTo later revisions of the backup do not count
    */
-  DeletedKeys(
-      KeySelection selection,
-      boolean emptyPrefixes,
-      RecoveryTarget asked,
-      Optional<DeletionChoice> choice,
-      long upTo) {
+  DeletedKeys(KeySelection selection, boolean emptyPrefixes, RecoveryTarget asked, long upTo) {
     this.selection = selection;
     this.emptyPrefixes = emptyPrefixes;
     this.asked = asked;
-    this.choice = choice;
     this.upTo = upTo;
   }
 
@@ -64,7 +57,7 @@ final class DeletedKeys {
    * @param writes for each of {@link #partlyPresent}, how many keys the newest state would write
    */
   DeletedKeys knowing(Map<ByteString, Long> writes) {
-    DeletedKeys again = new DeletedKeys(selection, emptyPrefixes, asked, choice, upTo);
+    DeletedKeys again = new DeletedKeys(selection, emptyPrefixes, asked, upTo);
     again.newestWrites = Map.copyOf(writes);
     return again;
   }
@@ -87,9 +80,7 @@ final class DeletedKeys {
   }
 
   boolean mayApply() {
-    return choice.isPresent()
-        || DeletionChoice.of(asked).isPresent()
-        || asked.equals(RecoveryTarget.NEWEST);
+    return DeletionChoice.of(asked).isPresent() || asked.equals(RecoveryTarget.NEWEST);
   }
 
   Optional<StateBeforeDeletion> find(Repository repository, Optional<String> lineage, Path spool)
@@ -102,9 +93,6 @@ final class DeletedKeys {
       Repository repository, Optional<String> lineage, Path spool) throws IOException {
     LineageResolver resolver = repository.resolver(Clock.systemUTC()).naming(lineage);
     DeletionResolver deletions = new DeletionResolver(repository, resolver, spool);
-    if (choice.isPresent()) {
-      return deletions.find(all(choice.get()));
-    }
     if (DeletionChoice.of(asked).isPresent()) {
       return deletions.orWholeCluster(() -> deletions.find(all(DeletionChoice.of(asked).get())));
     }

@@ -6,7 +6,6 @@ import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.deletions.DeletionChoice;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import java.io.Closeable;
@@ -40,9 +39,9 @@ public final class PartialRestore {
   }
 
   /** The fields of {@link DeletedKeys} that a caller can set. */
-  record Request(RecoveryTarget asked, Optional<DeletionChoice> choice, long upTo) {
+  record Request(RecoveryTarget asked, long upTo) {
     DeletedKeys of(KeySelection selection, KeyRestoreRules rules) {
-      return new DeletedKeys(selection, rules.deleteExtra(), asked, choice, upTo);
+      return new DeletedKeys(selection, rules.deleteExtra(), asked, upTo);
     }
   }
 
@@ -53,7 +52,7 @@ public final class PartialRestore {
         cluster,
         KeyRestoreRules.MISSING_ONLY,
         RestoreSource.temporaryDirectory(),
-        new Request(restore.point(), Optional.empty(), Long.MAX_VALUE),
+        new Request(restore.point(), Long.MAX_VALUE),
         /* namedCluster= */ true);
   }
 
@@ -103,14 +102,6 @@ public final class PartialRestore {
     return new PartialRestore(restore, selection, cluster, rules, folder, request, namedCluster);
   }
 
-  /** Undoes the deletion that began right after this revision, whatever the restore's point. */
-  public PartialRestore undoingDeletionAfter(long revision) {
-    Request undo =
-        new Request(request.asked, Optional.of(DeletionChoice.after(revision)), Long.MAX_VALUE);
-    return new PartialRestore(
-        restore, selection, cluster, rules, spoolDirectory, undo, namedCluster);
-  }
-
   /**
    * Restores what {@link BackupRepository#locateKeys} has found, however the backup has grown
    * since. The restore's point must be the revision that it returned.
@@ -119,7 +110,7 @@ public final class PartialRestore {
    * @param end the revision at which the backup ended then
    */
   public PartialRestore asLocated(RecoveryTarget asked, long end) {
-    Request located = new Request(asked, Optional.empty(), end);
+    Request located = new Request(asked, end);
     return new PartialRestore(
         restore, selection, cluster, rules, spoolDirectory, located, namedCluster);
   }
