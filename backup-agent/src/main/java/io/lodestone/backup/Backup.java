@@ -24,6 +24,7 @@ import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -42,6 +43,7 @@ import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -424,11 +426,23 @@ public final class Backup implements Operation<Plan, BackupReport> {
               "run it again; it continues from there"));
     }
     if (access instanceof AlreadyOpen open) {
-      return disputes(open.repository(), report.lineage());
+      return doubts(open.repository(), report);
     }
     try (Repository repository = destination().open()) {
-      return disputes(repository, report.lineage());
+      return doubts(repository, report);
     }
+  }
+
+  /** Only a base can begin a lineage, as for a cluster that is empty or has taken the address. */
+  private static List<Shortfall> doubts(Repository repository, BackupReport report)
+      throws IOException {
+    List<Shortfall> doubts = new ArrayList<>(disputes(repository, report.lineage()));
+    if (report.bases() > 0) {
+      repository.verdict(report.lineage()).findings().stream()
+          .filter(finding -> finding.kind() == BackupVerdict.Kind.DATA_LOST)
+          .forEach(loss -> doubts.add(new Shortfall(loss.text(), loss.hint(), loss.remedies())));
+    }
+    return doubts;
   }
 
   private static List<Shortfall> disputes(Repository repository, Lineage lineage)

@@ -148,7 +148,11 @@ final class BadDayTest {
     String old = describe().path("lineage").asText();
     Path dataDir;
     try (EtcdCluster empty = plan.start()) {
-      backUp(empty, "session");
+      empty.etcdctl("put", "session", "value");
+      assertThat(
+              run("backup run --until-caught-up --endpoints " + empty.member(0).endpoint())
+                  .exitCode())
+          .isEqualTo(3);
       dataDir = empty.member(0).dataDir();
 
       Cli.Outcome asked = restore();

@@ -2,6 +2,7 @@ package io.lodestone.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Shortfall;
 import io.lodestone.backup.Backup;
@@ -46,6 +47,25 @@ final class UnfinishedBackupTest {
           .extracting(Shortfall::description)
           .asString()
           .contains("stopped before its end");
+    }
+  }
+
+  @Test
+  void snapshotFallsShortIfTheClusterHasLostItsData() throws Exception {
+    try (EtcdCluster etcd = start()) {
+      String[] snapshot =
+          Cli.words(
+              "backup snapshot --endpoints", etcd.endpoints().get(0), "--repository", repository());
+      Cli.run(snapshot).succeeded();
+      etcd.member(0).kill();
+      MoreFiles.deleteRecursively(etcd.member(0).dataDir());
+      etcd.member(0).start();
+      etcd.awaitReady();
+
+      Cli.Outcome outcome = Cli.run(snapshot);
+
+      assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(3);
+      assertThat(outcome.err()).contains("error:", "restore lineage");
     }
   }
 
