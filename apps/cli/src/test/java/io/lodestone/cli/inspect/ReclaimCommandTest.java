@@ -139,6 +139,26 @@ final class ReclaimCommandTest {
   }
 
   @Test
+  void refusesBackupThatItsKeysetCannotRead() throws Exception {
+    String repository = " --repository " + folder.resolve("repository") + " --keyset ";
+    Path own = folder.resolve("own.json");
+    Path other = folder.resolve("other.json");
+    Cli.run("backup", "keygen", "--file", own.toString()).succeeded();
+    Cli.run("backup", "keygen", "--file", other.toString()).succeeded();
+    try (EtcdCluster etcd = EtcdCluster.of(ETCD, folder.resolve("etcd")).start()) {
+      String endpoint = etcd.endpoints().get(0);
+      IntStream.range(0, 3).forEach(i -> put(endpoint, "key"));
+      Cli.run(Cli.words("backup snapshot --endpoints " + endpoint + repository + own)).succeeded();
+      String reclaim = "reclaim --yes --keep-revisions 0 --endpoints " + endpoint + repository;
+
+      assertThat(Cli.run(Cli.words(reclaim + other)).exitCode()).isEqualTo(ExitCodes.FAILED);
+
+      assertThat(etcd.etcdctl("get", "key", "--rev=2", "--keys-only")).contains("key");
+      Cli.run(Cli.words(reclaim + own)).succeeded();
+    }
+  }
+
+  @Test
   void waitsForBackupOfSettingsAndRefusesIfItCannotBeRead() throws Exception {
     Path repository = folder.resolve("repository");
     Path settings = folder.resolve("agent.yaml");

@@ -16,6 +16,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.KeysetCheck;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
@@ -281,6 +282,10 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
                   : "the backup is ahead of the cluster, so it belongs to an earlier history",
               "back up the cluster first, which works during the alarm")
           .remediedBy(ReclaimRemedy.BACK_UP);
+    }
+    if (backup.repository().cipher().newest().isPresent()) {
+      // A lineage that these keys cannot read is somebody else's, such as a copy.
+      KeysetCheck.require(backup.repository().source(lineage.orElseThrow()));
     }
     return tail.get().revision();
   }
