@@ -47,7 +47,7 @@ final class CopyGuard {
     return isCovered(serving, consent)
         ? NOT_NEEDED
         : new CopyGuard(
-            CopyGuard::hadOnlyTls,
+            copy -> ClusterGuard.mayHaveDemandedCertificates(copy.members().all()),
             "the cluster of this backup served only TLS, and may have demanded client certificates");
   }
 
@@ -65,12 +65,6 @@ final class CopyGuard {
       }
       throw e;
     }
-  }
-
-  private static boolean hadOnlyTls(Engine copy) {
-    List<String> urls =
-        copy.members().all().stream().flatMap(one -> one.getClientURLsList().stream()).toList();
-    return !urls.isEmpty() && urls.stream().allMatch(url -> url.startsWith("https:"));
   }
 
   /** Fails if this copy, with the users that it has now, must not be served. */

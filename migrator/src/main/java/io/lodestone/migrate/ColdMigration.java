@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
+import io.lodestone.api.Harm;
 import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
@@ -10,7 +11,9 @@ import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
+import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterGuard;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Interrupts;
@@ -49,6 +52,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -232,10 +236,10 @@ public final class ColdMigration {
             HistorySynthesisCheck.require(base, destination, timeout);
           }
         }
+        if (Strangers.areServedBy(options)) {
+          consent.require(harmsOfOpenDestination());
+        }
         if (hasAuthentication()) {
-          if (Strangers.areServedBy(options)) {
-            consent.require(List.of(Strangers.harm()));
-          }
           listener.usersLeftBehind();
           raiseRaftIndex(destination, source, tracker);
         }
@@ -322,6 +326,28 @@ public final class ColdMigration {
       Interrupts.throwIfInterrupted(e);
       RaftIndexes.warnOfFailure(FailureText.reason(e));
     }
+  }
+
+  private List<Harm> harmsOfOpenDestination() throws IOException {
+    if (hasAuthentication()) {
+      return List.of(Strangers.harm());
+    }
+    List<Member> members = new ArrayList<>();
+    try (EtcdDatabase database = EtcdDatabase.open(directory.coldSource())) {
+      ItemReader<SideState> states = database.nonKeyStateExceptLeases();
+      for (Optional<SideState> state = states.next(); state.isPresent(); state = states.next()) {
+        if (state.get() instanceof StreamItem.MemberState row) {
+          members.add(row.member());
+        }
+      }
+    }
+    return ClusterGuard.mayHaveDemandedCertificates(members)
+        ? List.of(
+            new Harm(
+                Harm.Kind.LOST_AUTHENTICATION,
+                "the source served only TLS, and may have demanded client certificates, but the destination serves anybody",
+                Strangers.harm().alternative()))
+        : List.of();
   }
 
   private boolean hasAuthentication() throws IOException {

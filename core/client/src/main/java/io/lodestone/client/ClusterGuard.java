@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.Internal;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,15 @@ public final class ClusterGuard {
    */
   public static boolean demandsLogin(ClientOptions cluster) {
     return askWithoutLogin(cluster) == Answer.LOG_IN;
+  }
+
+  /**
+   * Whether a stopped cluster with these members may have demanded certificates. Its data do not
+   * say so, but it cannot have if a member served plain HTTP.
+   */
+  public static boolean mayHaveDemandedCertificates(List<Member> members) {
+    List<String> urls = members.stream().flatMap(one -> one.getClientURLsList().stream()).toList();
+    return !urls.isEmpty() && urls.stream().allMatch(url -> url.startsWith("https:"));
   }
 
   private enum Answer {

@@ -121,6 +121,24 @@ final class MigrateHarmsTest {
   }
 
   @Test
+  void refusesColdMoveOfDataThatOnlyCertificatesGuarded() throws Exception {
+    try (EtcdCluster source =
+            SecuredEtcd.withoutUsers(EtcdRelease.of("3.5"), folder.resolve("old")).start();
+        EtcdCluster destination = start("new")) {
+      Path snapshot = folder.resolve("last.db");
+      source.etcdctl("put", "secret", "swordfish");
+      source.etcdctl("snapshot", "save", snapshot.toString());
+      String cold =
+          "migrate cold --from-snapshot-file=%s --endpoints=%s --dir=%s"
+              .formatted(snapshot, destination.endpoints().get(0), folder.resolve("cold"));
+
+      assertRefused(Cli.run(Cli.words(cold)), "lost-authentication");
+
+      assertThat(destination.etcdctl("get", "secret")).isEmpty();
+    }
+  }
+
+  @Test
   void refusesRollbackFromGuardedDestinationToOpenSource() throws Exception {
     try (EtcdCluster source = start("old");
         EtcdCluster destination = start("new")) {
