@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.TxnRequest;
-import io.lodestone.console.audit.AuditEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -161,33 +159,14 @@ final class UndoInBrowserTest {
   private void confirmAndJudge(Consumer<Map<ByteString, String>> undo) throws IOException {
     Map<ByteString, String> expected = etcd.everything();
     undo.accept(expected);
-    long started = startedJobs();
+    UndoButton button = new UndoButton(stage, visitor);
 
-    Page page = visitor.sees("What this will do").page();
-    // The first submission reaches the console, but its answer is never shown.
-    page.evaluate(
-        "() => { const form = document.querySelector('main form[method=post]');"
-            + " fetch(form.action, {method: 'POST', keepalive: true, redirect: 'manual',"
-            + " body: new URLSearchParams(new FormData(form))}); }");
-    visitor.button("Bring back").dblclick();
-    visitor.sees("Done.");
+    button.doubleClick();
     assertThat(etcd.everything()).isEqualTo(expected);
-    assertThat(startedJobs()).isEqualTo(started + 1);
 
     long revision = etcd.connection().revision();
-    page.goBack();
-    Locator again = visitor.button("Bring back");
-    if (again.count() > 0 && again.isEnabled()) {
-      visitor.press("Bring back").sees("Activity");
-      visitor.seesNo("Running");
-    }
+    button.pressAfterBack();
     assertThat(etcd.connection().revision()).as("the revision after Back").isEqualTo(revision);
-  }
-
-  private long startedJobs() throws IOException {
-    return stage.audit().stream()
-        .filter(entry -> entry.result().equals(AuditEntry.STARTED))
-        .count();
   }
 
   private void awaitBackup() {
