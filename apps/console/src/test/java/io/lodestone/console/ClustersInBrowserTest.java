@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
@@ -517,7 +518,53 @@ final class ClustersInBrowserTest {
     }
   }
 
+  @Test
+  void cutsOverWithLockOnlyIfTheHarmIsChecked(@TempDir Path folder) throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      String from = stage.etcd("old", 1).member(0).endpoint();
+      String to = stage.store("new").endpoint();
+      Client source = stage.client(from);
+      MigrationOptions options =
+          migration(stage, from, to, Consent.to(Harm.Kind.CLIENTS_LEFT_BEHIND));
+      stage.migration("migration.yaml", options);
+      stage.settings(
+          "console: {clusters: {old: {source: {endpoints: %s}, migration: FOLDER/migration.yaml}}}",
+          from);
+      stage.console();
+      Migration migration = Migration.builder(options).build();
+      runUntilClosed(stage, migration::run, migration::stop);
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.follow("old").follow("Migration").sees("Cut over…");
+        source.putWithLease("lock", "held");
+
+        // A link accepts nothing, and the console does not rely on the browser's check.
+        String plan = "/clusters/old/actions/cutover?accept=two-lock-holders";
+        Locator box =
+            visitor.open(plan).sees("source has leases").page().getByLabel("I accept this");
+        assertThat(box.isChecked()).isFalse();
+        visitor.press("Cut over").sees("What this will do");
+        box.evaluate("box => box.required = false");
+        visitor.press("Cut over").seesNo("What this will do").sees("source has leases");
+        source.put("still", "open");
+
+        visitor.open(plan).inspect("harm");
+        box.check();
+        visitor.confirm("Cut over");
+        assertThat(stage.client(to).get("lock")).contains("held");
+        assertThatThrownBy(() -> source.put("still", "too late"))
+            .isInstanceOf(StoreException.class);
+        Migration.builder(options).build().forceFinish();
+      }
+    }
+  }
+
   private static MigrationOptions migration(Stage stage, String from, String to) {
+    // The console and the replica go on watching the source.
+    return migration(
+        stage, from, to, Consent.to(Harm.Kind.TWO_LOCK_HOLDERS, Harm.Kind.CLIENTS_LEFT_BEHIND));
+  }
+
+  private static MigrationOptions migration(Stage stage, String from, String to, Consent consent) {
     MigrationOptions options =
         new MigrationOptions(
             ClientOptions.of(from),
@@ -532,10 +579,7 @@ final class ClustersInBrowserTest {
             Stage.PATIENCE,
             Duration.ofMillis(200),
             Duration.ofSeconds(1));
-    // The console and the replica go on watching the source.
-    return Migration.builder(options)
-        .accept(Consent.to(Harm.Kind.TWO_LOCK_HOLDERS, Harm.Kind.CLIENTS_LEFT_BEHIND))
-        .options();
+    return Migration.builder(options).accept(consent).options();
   }
 
   private static String startReplica(Stage stage, String source) {
