@@ -94,7 +94,7 @@ final class DeletedKeys {
     LineageResolver resolver = repository.resolver(Clock.systemUTC()).naming(lineage);
     DeletionResolver deletions = new DeletionResolver(repository, resolver, spool);
     if (DeletionChoice.of(asked).isPresent()) {
-      return deletions.orWholeCluster(() -> deletions.find(all(DeletionChoice.of(asked).get())));
+      return deletions.orWholeCluster(deletions.find(all(DeletionChoice.of(asked).get())));
     }
     for (Map.Entry<ByteString, Long> writes : newestWrites.entrySet()) {
       if (writes.getValue() > 0) {

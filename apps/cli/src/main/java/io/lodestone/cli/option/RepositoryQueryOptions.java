@@ -147,7 +147,7 @@ public final class RepositoryQueryOptions {
               choice.isEmpty()
                   ? Optional.empty()
                   : deletions.orWholeCluster(
-                      () -> deletions.find(DeletedSelection.of(keys, prefixes, choice.get())));
+                      deletions.find(DeletedSelection.of(keys, prefixes, choice.get())));
           if (found.isEmpty()) {
             return answer(cached, resolver, target, atPoint, /* namesOthers= */ false);
           }

@@ -79,7 +79,7 @@ public final class SelectedObjects implements AutoCloseable {
       Optional<SelectedObjects> found =
           DeletionChoice.of(target).isEmpty()
               ? Optional.empty()
-              : deletions().orWholeCluster(() -> beforeOwnDeletion(query, target));
+              : deletions().orWholeCluster(beforeOwnDeletion(query, target));
       return found.isPresent() ? found.get() : at(resolver.toRead(target), query);
     }
 

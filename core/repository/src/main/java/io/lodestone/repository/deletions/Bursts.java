@@ -54,6 +54,8 @@ final class Bursts {
 
   /** How readily deletions count as one. */
   enum Grouping {
+    /** All in the revisions that an undo names, even those of pods and of keys with a lease. */
+    NAMED,
     /**
      * For a person's choice. Like {@link #INCIDENTS}, and a hesitation ends a step of several keys.
      */

@@ -132,7 +132,7 @@ public final class DeclineTracker {
   }
 
   /** For an alarm, which leaves out short-lived namespaces. */
-  public DeclineTracker(DeletionRule policy, RevisionTimes times) {
+  public DeclineTracker(DeletionRule policy, ObservedTimes times) {
     this(policy, Optional.of(new ShortLivedNamespaces(times)));
   }
 

@@ -8,7 +8,6 @@ import io.lodestone.repository.Undo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Keys that were deleted together, in one revision or in many. Immutable.
@@ -94,23 +93,5 @@ public record Deletion(
   static String list(List<String> first, long keys) {
     return String.join(", ", first)
         + (keys > first.size() ? " and " + (keys - first.size()) + " more" : "");
-  }
-
-  /** Returns this deletion with more doubts. */
-  Deletion withDoubts(List<String> more) {
-    List<String> all = Stream.concat(doubts.stream(), more.stream()).toList();
-    return new Deletion(
-        lineage,
-        before,
-        last,
-        at,
-        capturedLate,
-        keys,
-        first,
-        sample,
-        prefix,
-        objects,
-        withOwner,
-        all);
   }
 }

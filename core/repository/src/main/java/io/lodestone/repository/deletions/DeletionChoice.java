@@ -43,11 +43,6 @@ public record DeletionChoice(Phrase phrase, Optional<Undo> undo, long upTo) {
         .map(incident -> incident == RecoveryTarget.Incident.DELETION ? LAST : LAST_LARGE);
   }
 
-  /** The deletion that began right after this revision. */
-  public static DeletionChoice after(long revision) {
-    return of(Undo.ofDeletionFrom(revision + 1));
-  }
-
   /** The same choice, as it was made when the backup ended at this revision. */
   public DeletionChoice upTo(long revision) {
     return new DeletionChoice(phrase, undo, revision);

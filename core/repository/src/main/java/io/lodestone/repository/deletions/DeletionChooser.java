@@ -91,7 +91,7 @@ final class DeletionChooser {
     if (!rivals.isEmpty()) {
       throw ambiguous(chosen, rivals, earliest);
     }
-    return window.describe(chosen).withDoubts(notes);
+    return window.describe(chosen, notes);
   }
 
   private boolean isRival(DeletionSummary other, DeletionSummary chosen, boolean isNear) {

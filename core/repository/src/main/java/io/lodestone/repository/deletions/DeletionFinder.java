@@ -5,7 +5,6 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
@@ -38,13 +37,18 @@ public final class DeletionFinder {
   static final long FIRST_WINDOW = 20_000;
   private static final int WINDOW_GROWTH = 16;
 
-  private final Repository repository;
   private final Backup backup;
   private final RecoveryPointIndex index;
 
   /** Chooses among a window's deletions; empty if there is none, or if it must read further. */
   private interface Search<T> {
     Optional<T> in(DeletionWindow window, boolean isWhole) throws IOException, InterruptedException;
+  }
+
+  /** Takes the keys of the deletion that was found. */
+  interface Collector {
+    void add(DeletionScope scope, DeletionWindow window, Burst burst)
+        throws IOException, InterruptedException;
   }
 
   /** What to read. */
@@ -69,21 +73,18 @@ public final class DeletionFinder {
    * @param spool the folder for temporary files
    */
   public DeletionFinder(Repository repository, Lineage lineage, Path spool) throws IOException {
-    this(repository, lineage, spool, LogWalk.OBJECTS_AHEAD);
+    this(Backup.open(repository, lineage, spool, LogWalk.OBJECTS_AHEAD));
   }
 
   /** A finder that holds only one part of the log at a time, as the agent's small heap requires. */
   public static DeletionFinder withoutReadAhead(Repository repository, Lineage lineage, Path spool)
       throws IOException {
-    return new DeletionFinder(repository, lineage, spool, 0);
+    return new DeletionFinder(Backup.open(repository, lineage, spool, 0));
   }
 
-  private DeletionFinder(Repository repository, Lineage lineage, Path spool, int objectsAhead)
-      throws IOException {
-    this.repository = repository;
-    this.index = repository.source(lineage).recoveryPoints();
-    this.backup =
-        new Backup(lineage, index, repository.contents(lineage, spool), spool, objectsAhead);
+  DeletionFinder(Backup backup) {
+    this.backup = backup;
+    this.index = backup.index();
   }
 
   /**
@@ -91,7 +92,7 @@ public final class DeletionFinder {
    *
    * @throws AmbiguousDeletionException if the choice fits several
    */
-  Optional<Deletion> find(DeletionScope scope, DeletionChoice choice, UndoKeys keys)
+  Optional<Deletion> find(DeletionScope scope, DeletionChoice choice, Collector keys)
       throws IOException, InterruptedException {
     if (index.newest().isEmpty()) {
       return Optional.empty();
@@ -110,29 +111,19 @@ public final class DeletionFinder {
     return found;
   }
 
-  /** Adds the keys of a scope that some revisions changed, and returns whether there is one. */
-  boolean findChanges(DeletionScope scope, Undo undo, UndoKeys keys)
-      throws IOException, InterruptedException {
-    long last = undo.last().orElseThrow();
-    // Across a gap, the log would show the changes of all its revisions as those of one.
-    index.covering(undo.first()).requireKept(scope.range());
-    index.covering(last).requireKept(scope.range());
-    return keys.addChanged(backup, scope, undo.first(), last);
-  }
-
   /** Adds the keys whose deletion began in some revisions. Returns empty if there is none. */
-  private Optional<Deletion> collect(DeletionScope scope, Undo undo, long end, UndoKeys keys)
+  private Optional<Deletion> collect(DeletionScope scope, Undo undo, long end, Collector keys)
       throws IOException, InterruptedException {
     long last = undo.last().orElseThrow();
     requireReached(undo, end);
     Burst all = new Burst(0, undo.first(), last, last, 0);
-    Query query = new Query(scope.includingRoutine(), Grouping.INCIDENTS);
+    Query query = new Query(scope, Grouping.NAMED);
     try (DeletionWindow window = readAround(query, undo.first(), last, end)) {
       DeletionSummary summary = window.summarize(all);
       if (summary.keys() == 0) {
         return Optional.empty();
       }
-      keys.addDeleted(backup, scope, window, all);
+      keys.add(scope, window, all);
       return Optional.of(window.describe(summary));
     }
   }
@@ -242,7 +233,9 @@ public final class DeletionFinder {
   }
 
   private boolean isMarked(RecoverableRange range) throws IOException {
-    return repository.marks(backup.lineage()).stream().map(Mark::revision).anyMatch(range::covers);
+    return backup.repository().marks(backup.lineage()).stream()
+        .map(Mark::revision)
+        .anyMatch(range::covers);
   }
 
   private <T> Optional<T> searchBack(Query query, long last, Search<T> search)
@@ -304,11 +297,15 @@ public final class DeletionFinder {
     if (index.newest().isEmpty() || index.newestRevision() < mass.revision()) {
       return Optional.empty();
     }
-    ObjectStorage storage = ObjectStorage.DEFAULT;
     List<ByteString> ignored = rule.ignored().stream().map(KeyText::parse).toList();
     ByteString kept = index.newest().get().prefix();
     DeletionScope all =
-        DeletionScope.of(key -> ignored.stream().noneMatch(key::startsWith), kept, storage);
+        new DeletionScope(
+            KeyRange.prefix(kept),
+            key -> ignored.stream().noneMatch(key::startsWith),
+            Optional.empty(),
+            Optional.empty(),
+            ObjectStorage.DEFAULT);
     Optional<Deletion> own = lastOf(mass, all);
     if (own.isEmpty()) {
       return Optional.empty();
@@ -331,13 +328,7 @@ public final class DeletionFinder {
 
   private Optional<Deletion> lastOf(MassDeletion mass, DeletionScope all)
       throws IOException, InterruptedException {
-    DeletionScope groups =
-        new DeletionScope(
-            all.range(),
-            key -> all.contains(key) && mass.concerns(key),
-            Optional.empty(),
-            Optional.empty(),
-            all.storage());
+    DeletionScope groups = all.narrowedTo(mass::concerns);
     return lastUpTo(mass.revision(), new Query(groups, Grouping.INCIDENTS)).map(Run::deletion);
   }
 
@@ -353,17 +344,6 @@ public final class DeletionFinder {
               ? Optional.of(new Run(window.describe(found.get()), found.get().hasWrites()))
               : Optional.empty();
         });
-  }
-
-  /** Whether the first keys of a deletion all exist again at a revision. */
-  boolean isUndoneAt(Deletion deletion, long revision) throws IOException {
-    BackupState state = backup.contents().at(revision);
-    for (ByteString key : deletion.sample()) {
-      if (!state.has(key)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /**

@@ -1,14 +1,16 @@
 package io.lodestone.repository.deletions;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
 import io.lodestone.repository.deletions.DeletionFinder.Start;
+import io.lodestone.repository.deletions.DeletionWindow.Backup;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -36,12 +38,9 @@ public final class DeletionHistory {
   /** Mass deletions that are this close may be parts of one accident. */
   private static final Duration SAME_ACCIDENT = Duration.ofMinutes(10);
 
-  private final Lineage lineage;
+  private final Backup backup;
   private final DeletionReports reports;
   private final DeletionRule rule;
-  private final RecoveryPointIndex index;
-  private final DeletionFinder finder;
-  private final BackupContents contents;
 
   /** The ranges after which retention has removed nothing. */
   private final List<RecoverableRange> unthinned;
@@ -83,13 +82,11 @@ public final class DeletionHistory {
   private record Search(long after, List<Found> found, long through) {}
 
   public DeletionHistory(Repository repository, Lineage lineage) throws IOException {
-    this.lineage = lineage;
     this.reports = new DeletionReports(repository, lineage);
     this.rule = reports.rule();
-    this.index = repository.source(lineage).recoveryPoints();
     Path spool = Path.of(System.getProperty("java.io.tmpdir"));
-    this.finder = new DeletionFinder(repository, lineage, spool);
-    this.contents = repository.contents(lineage, spool);
+    this.backup = Backup.open(repository, lineage, spool, LogWalk.OBJECTS_AHEAD);
+    RecoveryPointIndex index = backup.index();
     this.unthinned = index.recoverable().stream().filter(index::isCompleteFrom).toList();
     this.hasPredecessor =
         new Origins(index.log()).of(lineage).flatMap(LineageOrigin::predecessor).isPresent();
@@ -103,7 +100,7 @@ public final class DeletionHistory {
   public List<Found> find(long searchAfter) throws IOException, InterruptedException {
     List<Found> reported =
         reports.list().stream()
-            .filter(report -> index.findCovering(report.revision()).isPresent())
+            .filter(report -> backup.index().findCovering(report.revision()).isPresent())
             .map(report -> new Found(report, Optional.empty(), /* mayHideLater= */ false))
             .toList();
     if (unthinned.isEmpty()) {
@@ -160,14 +157,14 @@ public final class DeletionHistory {
     if (last.start.isPresent()) {
       requireVisibleMark(last.start.get().own(), candidates);
     }
-    OwnerMarks.possiblyWaiting(last.incident.revision() + 1, contents)
+    OwnerMarks.possiblyWaiting(last.incident.revision() + 1, backup.contents())
         .forEach(
             (namespace, update) -> {
               String text =
                   "before an update of "
                       + ObjectStorage.DEFAULT.show(namespace)
                       + ", which is encrypted and may be Terminating";
-              candidates.add(0, new Candidate(lineage, Long.toString(update - 1), text));
+              candidates.add(0, new Candidate(backup.lineage(), Long.toString(update - 1), text));
             });
     if (candidates.size() > 1) {
       throw new AmbiguousDeletionException(
@@ -177,14 +174,14 @@ public final class DeletionHistory {
 
   /** Going back to any but the right update gives a Terminating namespace, or loses writes. */
   private void requireVisibleMark(Deletion deletion, List<Candidate> earlier) throws IOException {
-    List<Long> updates = OwnerMarks.possibleMarks(deletion, contents);
+    List<Long> updates = OwnerMarks.possibleMarks(deletion, backup.contents());
     if (updates.isEmpty()) {
       return;
     }
     List<Candidate> candidates = new ArrayList<>();
     for (long update : Lists.reverse(updates.subList(1, Math.min(updates.size(), MOST_MARKS)))) {
       String text = "before a later update of it; it may already be Terminating there";
-      candidates.add(new Candidate(lineage, Long.toString(update - 1), text));
+      candidates.add(new Candidate(backup.lineage(), Long.toString(update - 1), text));
     }
     candidates.addAll(earlier);
     throw new AmbiguousDeletionException(
@@ -195,9 +192,18 @@ public final class DeletionHistory {
         candidates);
   }
 
+  /** Whether the first keys of a deletion all exist again before a later one. */
   private boolean isUndoneBefore(Found earlier, Found later) throws IOException {
-    return earlier.start.isPresent()
-        && finder.isUndoneAt(earlier.start.get().own(), later.incident.revision());
+    if (earlier.start.isEmpty()) {
+      return false;
+    }
+    BackupState state = backup.contents().at(later.incident.revision());
+    for (ByteString key : earlier.start.get().own().sample()) {
+      if (!state.has(key)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Going back before what was deleted just earlier is a choice if it loses writes. */
@@ -210,13 +216,13 @@ public final class DeletionHistory {
             + Quantities.timeAndAge(incident.at(), Instant.now());
     String at = Long.toString(incident.revision());
     if (found.start.filter(Start::losesWrites).isEmpty()) {
-      return List.of(new Candidate(lineage, at, text));
+      return List.of(new Candidate(backup.lineage(), at, text));
     }
     Start start = found.start.get();
     return List.of(
-        new Candidate(lineage, Long.toString(start.own().before()), text),
+        new Candidate(backup.lineage(), Long.toString(start.own().before()), text),
         new Candidate(
-            lineage,
+            backup.lineage(),
             at,
             "also before the deletion of "
                 + start.widest().first().get(0)
@@ -266,15 +272,12 @@ public final class DeletionHistory {
   }
 
   private Search search(long after) throws IOException, InterruptedException {
-    List<RecoverableRange> ranges = from(unthinned, after);
-    DeletionReplay replay = new DeletionReplay(rule, after, ranges.get(0).base().state().at());
-    new DeletionScan(index, replay).run(ranges);
-    List<MassDeletion> noticed = replay.found();
+    List<MassDeletion> noticed = DeletionReplay.find(backup, rule, from(unthinned, after), after);
     NavigableMap<Long, Found> found = new TreeMap<>();
     long through = 0;
     for (MassDeletion mass :
         noticed.subList(Math.max(0, noticed.size() - MOST_LISTED), noticed.size())) {
-      Optional<Start> start = finder.startOf(mass, rule);
+      Optional<Start> start = new DeletionFinder(backup).startOf(mass, rule);
       if (start.isPresent()) {
         Deletion widest = start.get().widest();
         found.putIfAbsent(

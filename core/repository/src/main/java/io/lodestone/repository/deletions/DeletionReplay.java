@@ -1,13 +1,19 @@
 package io.lodestone.repository.deletions;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.deletions.DeletionWindow.Backup;
+import io.lodestone.repository.point.LogStream;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,6 +28,7 @@ final class DeletionReplay {
   /** Beyond this, the rows of one revision take the time of the revision before. */
   private static final int MOST_PENDING = 50_000;
 
+  private final Backup backup;
   private final DeletionRule rule;
   private final DeclineTracker tracker;
   private final List<MassDeletion> found = new ArrayList<>();
@@ -34,7 +41,8 @@ final class DeletionReplay {
   private Instant examinedAt;
   private boolean hasNewDeletions;
 
-  DeletionReplay(DeletionRule rule, long after, Instant at) {
+  private DeletionReplay(Backup backup, DeletionRule rule, long after, Instant at) {
+    this.backup = backup;
     this.rule = rule;
     this.tracker = new DeclineTracker(rule);
     this.revision = after;
@@ -43,22 +51,79 @@ final class DeletionReplay {
     tracker.complete(after);
   }
 
-  long revision() {
-    return revision;
+  /** Returns the mass deletions that consecutive ranges have after a revision, the oldest first. */
+  static List<MassDeletion> find(
+      Backup backup, DeletionRule rule, List<RecoverableRange> ranges, long after)
+      throws IOException, InterruptedException {
+    DeletionReplay replay =
+        new DeletionReplay(backup, rule, after, ranges.get(0).base().state().at());
+    replay.run(ranges);
+    return replay.found;
   }
 
-  List<MassDeletion> found() {
-    return Collections.unmodifiableList(found);
+  private void run(List<RecoverableRange> ranges) throws IOException, InterruptedException {
+    try (ScratchDirectory scratch = ScratchDirectory.create(backup.spool(), "deletions")) {
+      BackupKeys keys = keysOf(ranges.get(0), scratch);
+      try {
+        read(ranges.get(0), keys);
+        for (int i = 1; i < ranges.size(); i++) {
+          RecoverableRange range = ranges.get(i);
+          try (BackupKeys before = keys) {
+            keys = keysOf(range, scratch);
+            if (range.firstRevision() > revision) {
+              bridgeGap(before, keys, range.firstRevision(), range.base().state().at());
+            }
+          }
+          read(range, keys);
+        }
+      } finally {
+        keys.close();
+      }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
-  void add(RevisionRecord row) {
+  private BackupKeys keysOf(RecoverableRange range, ScratchDirectory scratch) throws IOException {
+    LogStream rows =
+        new LogStream(
+            backup.index().log(),
+            range.base().seq(),
+            range.lastSeq(),
+            Optional.empty(),
+            true,
+            backup.objectsAhead());
+    return new BackupKeys(rows, Files.createTempDirectory(scratch.path(), "keys"));
+  }
+
+  private void read(RecoverableRange range, BackupKeys keys)
+      throws IOException, InterruptedException {
+    LogWalk.Visitor visitor =
+        new LogWalk.Visitor() {
+          @Override
+          public void row(RevisionRecord row, ByteString key) {
+            add(row);
+          }
+
+          @Override
+          public void complete(LogTime time) {
+            advance(time.revision(), time.clusterTime(), keys);
+          }
+        };
+    new LogWalk(backup, range, revision, ObjectStorage.DEFAULT, visitor)
+        .read(range, Long.MAX_VALUE);
+    examine(keys);
+    addWaiting(Instant.MAX); // A namespace that is still marked at the end counts.
+  }
+
+  private void add(RevisionRecord row) {
     pending.add(row);
     if (pending.size() >= MOST_PENDING) {
       applyPending();
     }
   }
 
-  void complete(long completed, Instant at, BackupKeys keys) {
+  private void advance(long completed, Instant at, BackupKeys keys) {
     // A backup that catches up gives hours of changes the same time, so other work also ends a
     // burst.
     if (Duration.between(examinedAt, at).abs().compareTo(EXAMINE_EVERY) >= 0
@@ -81,7 +146,7 @@ final class DeletionReplay {
   }
 
   /** Takes the difference across revisions that were never captured as one change. */
-  void bridgeGap(BackupKeys before, BackupKeys after, long resumesAt, Instant at)
+  private void bridgeGap(BackupKeys before, BackupKeys after, long resumesAt, Instant at)
       throws IOException {
     Revision next = new Revision(revision + 1, 0);
     before.moveTo(revision);
@@ -98,12 +163,6 @@ final class DeletionReplay {
     tracker.complete(resumesAt);
     examine(after);
     now = at;
-  }
-
-  /** Judges what is due at the end of a range. A namespace that is still marked there counts. */
-  void finish(BackupKeys keys) {
-    examine(keys);
-    addWaiting(Instant.MAX);
   }
 
   private void addWaiting(Instant at) {

@@ -28,11 +28,6 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
 
   private static final int MOST_RIVALS = 8;
 
-  /** A search of the log. */
-  public interface Search<T> {
-    Optional<T> run() throws IOException;
-  }
-
   /**
    * Returns empty if the backup has no deletion of these keys; fails instead if its revisions are
    * named. The caller closes the result.
@@ -125,11 +120,10 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
   }
 
   /**
-   * Runs a search for the deletion of selected keys. If it finds none, warns that the caller will
-   * take the point of the whole cluster, and returns empty.
+   * Returns what a search has found. If it is nothing, warns that the caller will take the point of
+   * the whole cluster.
    */
-  public <T> Optional<T> orWholeCluster(Search<T> search) throws IOException {
-    Optional<T> found = search.run();
+  public <T> Optional<T> orWholeCluster(Optional<T> found) {
     if (found.isEmpty()) {
       resolver.warn(
           "the backup has no deletion of what you have selected; looking for the cluster's last mass deletion instead");

@@ -14,24 +14,13 @@ import java.util.function.Predicate;
  * @param range has all the keys
  * @param head the key that stands for all of them, such as that of a namespace
  * @param wanted if present, a deletion counts only if one of its rows passes this
- * @param withRoutine whether pods and keys with a lease count like other keys
  */
 public record DeletionScope(
     KeyRange range,
     Predicate<ByteString> keys,
     Optional<ByteString> head,
     Optional<Predicate<KeyValue>> wanted,
-    ObjectStorage storage,
-    boolean withRoutine) {
-  public DeletionScope(
-      KeyRange range,
-      Predicate<ByteString> keys,
-      Optional<ByteString> head,
-      Optional<Predicate<KeyValue>> wanted,
-      ObjectStorage storage) {
-    this(range, keys, head, wanted, storage, /* withRoutine= */ false);
-  }
-
+    ObjectStorage storage) {
   public static DeletionScope ofKey(ByteString key) {
     return ofKey(key, ObjectStorage.DEFAULT);
   }
@@ -52,11 +41,6 @@ public record DeletionScope(
         ObjectStorage.DEFAULT);
   }
 
-  static DeletionScope of(Predicate<ByteString> keys, ByteString prefix, ObjectStorage storage) {
-    return new DeletionScope(
-        KeyRange.prefix(prefix), keys, Optional.empty(), Optional.empty(), storage);
-  }
-
   static ByteString commonPrefix(ByteString one, ByteString other) {
     int length = 0;
     while (length < Math.min(one.size(), other.size())
@@ -66,8 +50,8 @@ public record DeletionScope(
     return one.substring(0, length);
   }
 
-  DeletionScope includingRoutine() {
-    return new DeletionScope(range, keys, head, wanted, storage, /* withRoutine= */ true);
+  DeletionScope narrowedTo(Predicate<ByteString> some) {
+    return new DeletionScope(range, keys.and(some), head, wanted, storage);
   }
 
   /** Whether it may have Kubernetes objects, whose deletion begins before their removal. */
@@ -81,6 +65,6 @@ public record DeletionScope(
 
   /** Pods and keys with a lease come and go all day. They count only if nothing else is named. */
   boolean countsRoutineDeletions() {
-    return withRoutine || range.isSingle() || storage.isTransient(range.start());
+    return range.isSingle() || storage.isTransient(range.start());
   }
 }

@@ -134,7 +134,7 @@ final class DeletionSummary {
     return 2 * recreated > keys && firstRecreation < revision;
   }
 
-  Deletion toDeletion(Lineage lineage) throws IOException {
+  Deletion toDeletion(Lineage lineage, List<String> moreDoubts) throws IOException {
     LogTime start = timeline.timeOf(began);
     boolean unobserved = start.isLate() && !start.hasClusterClock();
     List<String> names = first.stream().map(scope.storage()::show).toList();
@@ -151,6 +151,7 @@ final class DeletionSummary {
                 "encryption at rest hides when Kubernetes began to delete "
                     + scope.storage().show(key)
                     + ", so its start is not certain"));
+    doubts.addAll(moreDoubts);
     return new Deletion(
         lineage,
         burst.first() - 1,

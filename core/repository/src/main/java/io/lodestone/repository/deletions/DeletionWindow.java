@@ -5,6 +5,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.deletions.Bursts.Burst;
 import io.lodestone.repository.deletions.Bursts.Grouping;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The deletions of a scope within some revisions of a lineage. Confined to one thread. */
 final class DeletionWindow implements AutoCloseable {
@@ -36,22 +38,26 @@ final class DeletionWindow implements AutoCloseable {
   private final TimelineWriter writer;
   private final List<Burst> bursts = new ArrayList<>();
   private Optional<Damage> damageBefore = Optional.empty();
-  private Optional<LogTime> end = Optional.empty();
-  private long reached;
-  private long lastOpenMark;
 
   /** The lineage to read, and the folder for temporary files. */
   record Backup(
+      Repository repository,
       Lineage lineage,
       RecoveryPointIndex index,
       BackupContents contents,
       Path spool,
       int objectsAhead) {
+    static Backup open(Repository repository, Lineage lineage, Path spool, int objectsAhead)
+        throws IOException {
+      RecoveryPointIndex index = repository.source(lineage).recoveryPoints();
+      BackupContents contents = repository.contents(lineage, spool);
+      return new Backup(repository, lineage, index, contents, spool, objectsAhead);
+    }
+
     void walk(long after, long last, DeletionScope scope, LogWalk.Visitor visitor)
         throws IOException, InterruptedException {
-      new LogWalk(index.covering(after), after, index, scope.storage(), visitor)
-          .readingAhead(objectsAhead)
-          .through(last, scope, contents);
+      new LogWalk(this, index.covering(after), after, scope.storage(), visitor)
+          .through(last, scope);
     }
   }
 
@@ -60,46 +66,18 @@ final class DeletionWindow implements AutoCloseable {
     this.scope = scope;
     this.grouping = grouping;
     this.timeline = new Timeline(backup.spool);
-    this.writer = new TimelineWriter(scope, tracks, timeline, backup.spool);
+    boolean countsRoutine = grouping == Grouping.NAMED || scope.countsRoutineDeletions();
+    this.writer = new TimelineWriter(scope, countsRoutine, tracks, timeline, backup.spool);
   }
 
   /** Reads the revisions in {@code (after, last]}. Call it once. */
   void read(long after, long last) throws IOException, InterruptedException {
-    reached = after;
-    backup.walk(after, last, scope, new Reading());
+    backup.walk(after, last, scope, writer);
   }
 
-  private final class Reading implements LogWalk.Visitor {
-    @Override
-    public void row(RevisionRecord row, ByteString key) throws IOException {
-      ObjectStorage storage = scope.storage();
-      if (!row.tombstone()
-          && storage.isOwner(key)
-          && storage
-              .timestamps(row.keyValue())
-              .map(stamps -> stamps.deletedSeconds().isPresent() && !scope.contains(key))
-              .orElse(true)) {
-        lastOpenMark = row.main();
-      }
-      writer.row(row, key);
-    }
-
-    @Override
-    public void complete(LogTime time) throws IOException {
-      reached = time.revision();
-      end = Optional.of(time);
-      writer.complete(time);
-    }
-
-    @Override
-    public void gap(long last, long resumesAt) {
-      writer.gap(last, resumesAt);
-    }
-  }
-
-  /** The last revision that was read completely, also if the reading has failed. */
+  /** The last revision that was read completely, also if the reading has failed; 0 if none. */
   long reached() {
-    return reached;
+    return writer.now().revision();
   }
 
   /** Records why this window begins later than it was meant to. */
@@ -113,7 +91,7 @@ final class DeletionWindow implements AutoCloseable {
 
   /** Whether no revision after this window can belong to a burst. */
   boolean hasEnded(Burst burst) throws IOException {
-    return end.orElseThrow().since(timeline.timeOf(burst.last())).compareTo(NEARBY) >= 0;
+    return writer.now().since(timeline.timeOf(burst.last())).compareTo(NEARBY) >= 0;
   }
 
   /**
@@ -121,7 +99,7 @@ final class DeletionWindow implements AutoCloseable {
    * on, has deleted: it is encrypted, or the scope has only the objects that go later.
    */
   boolean hasOpenMarkFrom(long revision) {
-    return lastOpenMark >= revision;
+    return writer.lastOpenMark() >= revision;
   }
 
   List<Burst> bursts() throws IOException {
@@ -217,17 +195,22 @@ final class DeletionWindow implements AutoCloseable {
   }
 
   Deletion describe(DeletionSummary summary) throws IOException {
-    Deletion deletion = summary.toDeletion(backup.lineage);
-    return deletion.withDoubts(
-        writer.gapAfter(deletion.before()).stream()
+    return describe(summary, List.of());
+  }
+
+  /** The notes become its last doubts. */
+  Deletion describe(DeletionSummary summary, List<String> notes) throws IOException {
+    long before = summary.burst().first() - 1;
+    Stream<String> gap =
+        writer.gapAfter(before).stream()
             .map(
                 resumed ->
                     "the backup lacks the revisions between "
-                        + deletion.before()
+                        + before
                         + " and "
                         + resumed
-                        + ", so it cannot tell this deletion from other changes in them")
-            .toList());
+                        + ", so it cannot tell this deletion from other changes in them");
+    return summary.toDeletion(backup.lineage, Stream.concat(gap, notes.stream()).toList());
   }
 
   boolean isNear(DeletionSummary earlier, DeletionSummary later) throws IOException {

@@ -1,11 +1,11 @@
 package io.lodestone.repository.deletions;
 
 import com.google.common.collect.Comparators;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.Revision;
 import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.deletions.DeletionWindow.Backup;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -22,13 +22,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * the revisions that the log lacks. Confined to one thread.
  */
 final class LogWalk {
+  /** How many parts of about 8 MiB are usually read ahead. */
   static final int OBJECTS_AHEAD = 4;
 
+  private final Backup backup;
   private final RecoverableRange first;
-  private final RecoveryPointIndex index;
   private final ObjectStorage storage;
   private final Visitor visitor;
-  private int objectsAhead = OBJECTS_AHEAD;
   private LogTime time;
 
   /** Takes the rows of a revision, and then its time. */
@@ -44,23 +44,12 @@ final class LogWalk {
 
   /** Starts after a revision, which {@code first} has. */
   LogWalk(
-      RecoverableRange first,
-      long after,
-      RecoveryPointIndex index,
-      ObjectStorage storage,
-      Visitor visitor) {
+      Backup backup, RecoverableRange first, long after, ObjectStorage storage, Visitor visitor) {
+    this.backup = backup;
     this.first = first;
-    this.index = index;
     this.storage = storage;
     this.visitor = visitor;
     this.time = LogTime.of(after, first.base().state().at());
-  }
-
-  /** Sets how many parts of about 8 MiB are read ahead. */
-  @CanIgnoreReturnValue
-  LogWalk readingAhead(int objects) {
-    objectsAhead = objects;
-    return this;
   }
 
   private long revision() {
@@ -71,20 +60,18 @@ final class LogWalk {
    * Walks up to revision {@code last}. The keys of {@code scope} that differ on the two sides of a
    * gap are delivered as the changes of the gap's first revision.
    */
-  void through(long last, DeletionScope scope, BackupContents contents)
-      throws IOException, InterruptedException {
-    for (RecoverableRange range : index.recoverable()) {
+  void through(long last, DeletionScope scope) throws IOException, InterruptedException {
+    for (RecoverableRange range : backup.index().recoverable()) {
       if (range.base().seq() >= first.base().seq() && revision() < last) {
         if (range.firstRevision() > revision()) {
-          bridge(range, scope, contents);
+          bridge(range, scope);
         }
         read(range, last);
       }
     }
   }
 
-  private void bridge(RecoverableRange next, DeletionScope scope, BackupContents contents)
-      throws IOException {
+  private void bridge(RecoverableRange next, DeletionScope scope) throws IOException {
     long last = revision();
     AtomicLong sub = new AtomicLong();
     visitor.gap(last, next.firstRevision());
@@ -92,6 +79,7 @@ final class LogWalk {
         next.prefix().isEmpty() || KeyRange.prefix(next.prefix()).contains(scope.range())
             ? scope.range()
             : KeyRange.prefix(next.prefix());
+    BackupContents contents = backup.contents();
     contents
         .at(next.firstRevision())
         .changesSince(
@@ -118,13 +106,15 @@ final class LogWalk {
 
   /** Delivers what a range has after the present revision, up to {@code last}. */
   void read(RecoverableRange range, long last) throws IOException, InterruptedException {
+    RecoveryPointIndex index = backup.index();
     LogState base = range.base().state();
     long from =
         revision() < base.revision()
             ? range.base().seq()
             : index.firstAbove(range, revision()).orElse(range.lastSeq() + 1);
     try (LogStream items =
-        new LogStream(index.log(), from, range.lastSeq(), Optional.empty(), true, objectsAhead)) {
+        new LogStream(
+            index.log(), from, range.lastSeq(), Optional.empty(), true, backup.objectsAhead())) {
       long open = 0;
       for (StreamItem item = items.next();
           !(item instanceof StreamItem.End) && revision() < last;

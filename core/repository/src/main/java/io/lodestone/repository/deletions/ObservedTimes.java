@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Samples the revisions that an agent sees, once a minute for a day. Thread-safe. */
-public final class ObservedTimes implements RevisionTimes {
+public final class ObservedTimes {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
 
   private final NavigableMap<Instant, Long> samples = new TreeMap<>();
@@ -25,8 +25,8 @@ public final class ObservedTimes implements RevisionTimes {
     samples.clear();
   }
 
-  @Override
-  public synchronized boolean isAfter(long revision, Instant time) {
+  /** Returns whether a revision was written after {@code time}; false if that is unknown. */
+  synchronized boolean isAfter(long revision, Instant time) {
     Map.Entry<Instant, Long> sample = samples.ceilingEntry(time);
     return sample != null && revision > sample.getValue();
   }

@@ -6,6 +6,7 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,16 +18,16 @@ import java.util.Optional;
  */
 final class OverlaidStream implements RevisionStream {
   private final RevisionStream stream;
-  private final UndoKeys keys;
   private final KeyOverlay overlay;
+  private final Closeable owner;
   private Optional<KeyOverlay.Cursor> later = Optional.empty();
   private Instant at = Instant.EPOCH;
   private long incomplete;
 
-  OverlaidStream(RevisionStream stream, UndoKeys keys) {
+  OverlaidStream(RevisionStream stream, KeyOverlay overlay, Closeable owner) {
     this.stream = stream;
-    this.keys = keys;
-    this.overlay = keys.lastValues();
+    this.overlay = overlay;
+    this.owner = owner;
   }
 
   @Override
@@ -57,7 +58,7 @@ final class OverlaidStream implements RevisionStream {
 
   @Override
   public void close() throws IOException {
-    try (keys) {
+    try (owner) {
       stream.close();
     }
   }

@@ -21,10 +21,10 @@ final class ShortLivedNamespaces {
   /** Beyond this, the oldest is forgotten, and its deletion counts like any other. */
   private static final int MAX_TRACKED = 10_000;
 
-  private final RevisionTimes times;
+  private final ObservedTimes times;
   private final Map<KeyGroup, Instant> terminatingUntil = new LinkedHashMap<>();
 
-  ShortLivedNamespaces(RevisionTimes times) {
+  ShortLivedNamespaces(ObservedTimes times) {
     this.times = times;
   }
 

@@ -32,6 +32,7 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
   private LogTime now;
   private boolean needsTime;
   private long lastUnseenMark;
+  private long lastOpenMark;
 
   /** Chooses the track of a key, given the namespace or CRD with which it is deleted. */
   @FunctionalInterface
@@ -72,10 +73,11 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
     }
   }
 
-  TimelineWriter(DeletionScope scope, Tracks tracks, Timeline timeline, Path spool) {
+  TimelineWriter(
+      DeletionScope scope, boolean countsRoutine, Tracks tracks, Timeline timeline, Path spool) {
     this.scope = scope;
     this.storage = scope.storage();
-    this.countsRoutine = scope.countsRoutineDeletions();
+    this.countsRoutine = countsRoutine;
     this.tracks = tracks;
     this.timeline = timeline;
     this.owners = new OwnerMarks(storage);
@@ -86,6 +88,16 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
   /** The time of the first revision that was read. */
   LogTime start() {
     return start.orElse(now);
+  }
+
+  /** The time of the last revision that was read. */
+  LogTime now() {
+    return now;
+  }
+
+  /** The last revision that may have marked a namespace or CRD without an event to show it. */
+  long lastOpenMark() {
+    return lastOpenMark;
   }
 
   /** The last revision with a namespace or CRD that may have been marked before the start. */
@@ -130,6 +142,12 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
       mark = owners.removed(key);
     } else {
       owners.updated(row, key);
+      if (storage
+          .timestamps(row.keyValue())
+          .map(stamps -> stamps.deletedSeconds().isPresent() && !scope.contains(key))
+          .orElse(true)) {
+        lastOpenMark = row.main();
+      }
     }
     if (selected) {
       Life life = lives.get(key).map(Life::decode).orElseGet(Life::new);

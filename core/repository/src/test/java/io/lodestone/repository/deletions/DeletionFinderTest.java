@@ -111,10 +111,10 @@ final class DeletionFinderTest {
             "before deletion " + (unmarked + 1),
             "before deletion " + (before + 1) + "-" + unmarked,
             "before deletion " + (before + 1) + "-" + (unmarked + 1));
-    assertThat(find(NAMESPACE, DeletionChoice.after(unmarked)).keys)
+    assertThat(find(NAMESPACE, after(unmarked)).keys)
         .hasSize(5)
         .doesNotContainKeys(SETTINGS + 0, SETTINGS + 1);
-    assertThat(find(NAMESPACE, DeletionChoice.after(before)).keys)
+    assertThat(find(NAMESPACE, after(before)).keys)
         .containsOnlyKeys(SETTINGS + 0, SETTINGS + 1);
     assertThat(wholeCluster()).isEqualTo(before - 1);
   }
@@ -315,7 +315,7 @@ final class DeletionFinderTest {
     assertThat(large.before()).isEqualTo(mass);
     assertThat(large.doubts()).singleElement().asString().contains("deleted later", "/routes/29");
     assertThat(find(ROUTES).deletion.before()).isEqualTo(small);
-    assertThat(find(ROUTES, DeletionChoice.after(mass)).deletion.before()).isEqualTo(mass);
+    assertThat(find(ROUTES, after(mass)).deletion.before()).isEqualTo(mass);
     assertThat(find(ROUTES, DeletionChoice.LAST.upTo(small)).deletion.before()).isEqualTo(mass);
   }
 
@@ -470,7 +470,7 @@ final class DeletionFinderTest {
     log.pass(60);
     deleteAll("/routes/", 40, 50);
 
-    assertThat(find(ROUTES, DeletionChoice.after(before)).keys).hasSize(40);
+    assertThat(find(ROUTES, after(before)).keys).hasSize(40);
   }
 
   @Test
@@ -545,6 +545,10 @@ final class DeletionFinderTest {
     assertThat(find(ROUTES).keys).hasSize(30);
     assertThat(recent()).containsExactly("30 keys below /routes/");
     assertThat(wholeCluster()).isEqualTo(before);
+  }
+
+  private static DeletionChoice after(long revision) {
+    return DeletionChoice.of(Undo.ofDeletionFrom(revision + 1));
   }
 
   private List<Path> files() throws IOException {

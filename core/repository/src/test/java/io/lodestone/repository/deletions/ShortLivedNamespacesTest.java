@@ -38,9 +38,16 @@ final class ShortLivedNamespacesTest {
   }
 
   private static boolean isShortLived(ByteString value, boolean hasRecentRevision) {
-    ShortLivedNamespaces namespaces =
-        new ShortLivedNamespaces((revision, time) -> hasRecentRevision);
-    KeyValue update = KeyValue.newBuilder().setKey(KEY).setVersion(2).setValue(value).build();
+    ObservedTimes times = new ObservedTimes();
+    times.add(3, Instant.EPOCH);
+    ShortLivedNamespaces namespaces = new ShortLivedNamespaces(times);
+    KeyValue update =
+        KeyValue.newBuilder()
+            .setKey(KEY)
+            .setCreateRevision(hasRecentRevision ? 4 : 3)
+            .setVersion(2)
+            .setValue(value)
+            .build();
     namespaces.changed(SHOP, RevisionRecord.put(new Revision(5, 0), update), Instant.EPOCH);
     return namespaces.isTerminating(SHOP, Instant.EPOCH);
   }
