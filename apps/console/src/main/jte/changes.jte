@@ -36,6 +36,9 @@
       @template.part.deletions(frame = frame)
     @endif
   @else
+    @if(page.damaged())
+      <p class="notice problem" role="alert"><b>A part of the backup is damaged.</b> <span>The list has the right keys, but a row may lack its time or show an earlier write, so its undo may miss keys. <a href="${frame.to("backups").href()}">Backups</a> lists the restorable points.</span></p>
+    @endif
     @if(page.lag().isPresent())
       <p class="notice warning">${Formats.sentence(page.lag().get())}</p>
     @endif

@@ -133,22 +133,27 @@ public final class BackupContents {
 
   /**
    * Visits the puts and deletions in a range with revisions in {@code (after, last]}, oldest first.
-   * Reads no base, so it skips the revisions that only a base has.
+   * Reads no base, so it skips the revisions that only a base has. Returns false if damage may have
+   * hidden some.
    */
-  public void loggedChanges(KeyRange keys, long after, long last, VersionVisitor visitor)
+  @CanIgnoreReturnValue
+  public boolean loggedChanges(KeyRange keys, long after, long last, VersionVisitor visitor)
       throws IOException {
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
+    boolean isComplete = recoveryPoints.damageBetween(after, last).isEmpty();
     long visited = after;
     for (RecoverableRange range : recoveryPoints.recoverable()) {
       long from = Math.max(visited, range.base().state().revision());
       long to = Math.min(last, range.end().revision());
       if (from < to) {
         range.requireKept(keys);
-        new KeyHistory(reader, log, keys, to)
-            .visit(recoveryPoints, from, (version, row) -> visitor.version(version));
+        isComplete &=
+            new KeyHistory(reader, log, keys, to)
+                .visit(recoveryPoints, from, (version, row) -> visitor.version(version));
         visited = to;
       }
     }
+    return isComplete;
   }
 
   /**

@@ -45,8 +45,9 @@ final class KeyHistory {
   boolean visit(RecoveryPointIndex recoveryPoints, long after, VersionValueVisitor visitor)
       throws IOException {
     long shown = after;
-    if (!recoveryPoints.damage().isEmpty()) {
-      warn(recoveryPoints.damage());
+    List<Damage> headers = recoveryPoints.damageBetween(after, lastRevision);
+    if (!headers.isEmpty()) {
+      warn(headers);
     }
     for (RecoverableRange range : recoveryPoints.recoverable()) {
       if (range.end().revision() <= shown || shown >= lastRevision) {

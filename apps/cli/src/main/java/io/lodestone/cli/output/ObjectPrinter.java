@@ -84,11 +84,13 @@ public final class ObjectPrinter {
 
   /** Prints manifests for {@code kubectl apply}: YAML documents, or a JSON List. */
   public void printManifests() throws IOException {
-    List<ObjectRef> missing = new ApplyPlan(cluster, selection).visit(this::printStep);
+    ApplyPlan plan = new ApplyPlan(cluster, selection);
+    List<ObjectRef> missing = plan.visit(this::printStep);
     if (output.isJson()) {
       endList();
     }
     problems.checkFound(missing, printed + skipped, cluster);
+    plan.damage().ifPresent(damage -> problems.fail(damage.description(), damage.hint()));
     if (hasDefinitions && !isSingle()) {
       problems.note(
           "if the cluster lacks one of these CustomResourceDefinitions, apply this twice: kubectl looks up all types before it creates any");

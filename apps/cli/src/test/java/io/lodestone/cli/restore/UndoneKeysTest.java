@@ -74,7 +74,7 @@ final class UndoneKeysTest {
             .start();
     kv = KVGrpc.newBlockingStub(etcd.channel(0));
     fill("/billing/", 30);
-    damageOldObject();
+    damageOldObject(repository());
     agent = new PausableAgent(endpoint(), repository(), this::revision, random);
   }
 
@@ -87,33 +87,33 @@ final class UndoneKeysTest {
     }
   }
 
-  private Backup backup() {
-    return Backup.of(endpoint(), repository())
+  private Backup backup(String repository) {
+    return Backup.of(endpoint(), repository)
         .clock(Clock.offset(Clock.systemUTC(), Duration.ofDays(-2)));
   }
 
-  private void damageOldObject() throws Exception {
-    backup().untilCaughtUp().run();
-    List<Path> known = files();
+  private void damageOldObject(String repository) throws Exception {
+    backup(repository).untilCaughtUp().run();
+    List<Path> known = files(repository);
     fill("/old/", 200);
-    backup().untilCaughtUp().run();
+    backup(repository).untilCaughtUp().run();
     Path object =
-        files().stream()
+        files(repository).stream()
             .filter(file -> !known.contains(file))
             .max(Comparator.comparingLong(file -> file.toFile().length()))
             .orElseThrow();
     put("/old/last");
-    backup().untilCaughtUp().run();
+    backup(repository).untilCaughtUp().run();
     etcd.etcdctl("compact", Long.toString(revision()));
-    backup().snapshot().run();
+    backup(repository).snapshot().run();
     byte[] bytes = Files.readAllBytes(object);
     bytes[bytes.length / 2] ^= 1;
     Files.delete(object);
     Files.write(object, bytes);
   }
 
-  private List<Path> files() throws IOException {
-    try (Stream<Path> all = Files.walk(Path.of(repository()))) {
+  private List<Path> files(String repository) throws IOException {
+    try (Stream<Path> all = Files.walk(Path.of(repository))) {
       return all.filter(Files::isRegularFile).toList();
     }
   }
@@ -167,6 +167,35 @@ final class UndoneKeysTest {
 
     assertThat(history.exitCode()).isEqualTo(ExitCodes.DAMAGE);
     assertThat(history.err()).contains("versions of /old/130 may be missing");
+  }
+
+  @Test
+  void reportsDamageOnlyIfItMayHideDependents() throws Exception {
+    putConfigMap("owner", "");
+    putConfigMap("owned", "{'apiVersion':'v1','kind':'ConfigMap','name':'owner','uid':'owner'}");
+    String damagedLater = folder.resolve("second").toString();
+    backup(damagedLater).untilCaughtUp().run();
+    delete("/registry/configmaps/shop/owner");
+    String at = "--at=" + Undo.ofDeletions(revision(), revision());
+    delete("/registry/configmaps/shop/owned");
+    agent.catchUp();
+    String get = "backup get configmaps/owner -n shop --for-apply --repository";
+
+    assertThat(Cli.run(Cli.words(get, repository(), at)).succeeded().out()).contains("name: owned");
+
+    damageOldObject(damagedLater);
+    Cli.Outcome doubtful = Cli.run(Cli.words(get, damagedLater, at));
+
+    assertThat(doubtful.exitCode()).isEqualTo(ExitCodes.FAILED);
+    assertThat(doubtful.err()).contains("may hide what became of the objects that these owned");
+    assertThat(doubtful.out()).contains("name: owner");
+  }
+
+  private void putConfigMap(String name, String owner) {
+    String json =
+        "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'%s','namespace':'shop',"
+            + "'uid':'%s','creationTimestamp':'2026-11-01T00:00:00Z','ownerReferences':[%s]}}";
+    put("/registry/configmaps/shop/" + name, json.formatted(name, name, owner).replace('\'', '"'));
   }
 
   private Expected cause(Accident accident, String root, String other) {

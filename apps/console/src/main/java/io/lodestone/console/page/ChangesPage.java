@@ -30,6 +30,7 @@ import java.util.function.Predicate;
  *     parameter {@code text}
  * @param matching how many of them are of the kind in the parameter {@code kind}
  * @param changes the first {@value #MOST} of those
+ * @param damaged whether damage may hide when some of them were written
  * @param lag how far the backup reaches, if it is behind its cluster
  */
 public record ChangesPage(
@@ -42,6 +43,7 @@ public record ChangesPage(
     long matching,
     List<Change> changes,
     boolean kubernetes,
+    boolean damaged,
     Optional<String> lag,
     @JsonIgnore List<Group> groups,
     @JsonIgnore Predicate<ByteString> ofKubernetes) {
@@ -137,7 +139,8 @@ public record ChangesPage(
           0,
           0,
           List.of(),
-          false,
+          /* kubernetes= */ false,
+          /* damaged= */ false,
           Optional.empty(),
           List.of(),
           key -> false);
@@ -172,13 +175,14 @@ public record ChangesPage(
             }
           }
         });
-    if (!kept.isEmpty()) {
-      backup.loggedChanges(
-          KeyRange.prefix(prefix),
-          from.get().revision(),
-          to.revision(),
-          version -> kept.computeIfPresent(version.key(), (key, change) -> with(change, version)));
-    }
+    boolean damaged =
+        !kept.isEmpty()
+            && !backup.loggedChanges(
+                KeyRange.prefix(prefix),
+                from.get().revision(),
+                to.revision(),
+                version ->
+                    kept.computeIfPresent(version.key(), (key, change) -> with(change, version)));
     List<Change> changes = new ArrayList<>(kept.values());
     if (byTime) {
       changes.sort(Comparator.comparingLong(Change::lastRevision).reversed());
@@ -194,6 +198,7 @@ public record ChangesPage(
         kind.map(counts::count).orElse(counts.size()),
         changes.stream().limit(MOST).toList(),
         ofKubernetes.test(prefix),
+        damaged,
         parameters.text("to").isPresent() ? Optional.empty() : to.lag(request.cluster()),
         groups(changes),
         ofKubernetes);

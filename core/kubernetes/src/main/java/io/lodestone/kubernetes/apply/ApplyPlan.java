@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.Dependents;
 import io.lodestone.kubernetes.backup.Dependents.Dependent;
@@ -59,6 +60,7 @@ public final class ApplyPlan {
   private final Set<List<String>> servicesWithSelector = new HashSet<>();
   private final List<Dependent> orphans = new ArrayList<>();
   private int historiesRead;
+  private boolean mayLackDependents;
 
   public ApplyPlan(ClusterObjects cluster, ObjectSelection selection) {
     this.cluster = cluster;
@@ -87,7 +89,19 @@ public final class ApplyPlan {
         orphans.add(dependent);
       }
     }
+    mayLackDependents = !dependents.isComplete();
     return missing;
+  }
+
+  /** Present if damage may have kept objects from {@link #visit}. */
+  public Optional<Shortfall> damage() {
+    return mayLackDependents
+        ? Optional.of(
+            new Shortfall(
+                "a damaged part of the backup may hide what became of the objects that these owned",
+                "check their dependents, and restore missing ones by name from revision "
+                    + cluster.state().revision()))
+        : Optional.empty();
   }
 
   /** Returns the objects that outlived an owner which {@link #visit} has listed. */

@@ -11,6 +11,7 @@ import io.lodestone.kubernetes.resource.ObjectRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * @param notInBackup the named objects that the backup lacks at this point
  * @param absentOwners the namespaces and CRDs that some objects need, and that are neither in the
  *     cluster nor selected
+ * @param damage present if damage in the backup may have hidden objects of the undo
  */
 @NullMarked
 public record ObjectRestoreResult(
@@ -30,7 +32,8 @@ public record ObjectRestoreResult(
     Map<ObjectRef, ApiPath> written,
     List<ObjectOutcome> unfinished,
     List<ObjectRef> notInBackup,
-    List<ObjectRef> absentOwners) {
+    List<ObjectRef> absentOwners,
+    Optional<Shortfall> damage) {
   private static final int MOST_NAMED = 3;
 
   public ObjectRestoreResult {
@@ -72,6 +75,7 @@ public record ObjectRestoreResult(
         "not in the backup at this point",
         notInBackup.stream().map(ObjectRef::toString).toList(),
         "check the names, or choose another point");
+    damage.ifPresent(all::add);
     if (counts.isEmpty() && notInBackup.isEmpty()) {
       all.add(
           new Shortfall(

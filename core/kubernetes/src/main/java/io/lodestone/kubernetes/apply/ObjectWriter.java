@@ -57,7 +57,7 @@ final class ObjectWriter {
       plan.orphans().forEach(orphan -> owners.adopt(orphan).ifPresent(this::report));
       List<ObjectRef> absent = new ArrayList<>(creator.absentOwners());
       unfinished.forEach(outcome -> absent.remove(outcome.object()));
-      return new ObjectRestoreResult(counts, written, unfinished, missing, absent);
+      return new ObjectRestoreResult(counts, written, unfinished, missing, absent, plan.damage());
     } finally {
       owners.reportUnlinked(progress);
     }

@@ -187,9 +187,12 @@ public final class ClusterObjects implements AutoCloseable {
         });
   }
 
-  /** Visits all later versions of objects, oldest first. */
-  void history(VersionValueVisitor visitor) throws IOException {
-    backup.contents().history(layout.all(), state.revision(), Long.MAX_VALUE, visitor);
+  /**
+   * Visits all later versions of objects, oldest first. Returns false if damage may have hidden
+   * some.
+   */
+  boolean history(VersionValueVisitor visitor) throws IOException {
+    return backup.contents().history(layout.all(), state.revision(), Long.MAX_VALUE, visitor);
   }
 
   /** Whether the backup has all objects, and not only those of a prefix. */

@@ -33,6 +33,8 @@ public final class Dependents {
   /** The uids of the followed objects whose deletion has begun. */
   private final Set<String> going = new HashSet<>();
 
+  private boolean isComplete = true;
+
   /**
    * An object that lost an owner.
    *
@@ -81,7 +83,7 @@ public final class Dependents {
     if (owned.isEmpty()) {
       return List.of();
     }
-    cluster.history((version, row) -> follow(row, version.revision()));
+    isComplete = cluster.history((version, row) -> follow(row, version.revision()));
     List<Dependent> found = new ArrayList<>();
     for (Owned one : owned) {
       boolean survived = one.isOrphan || !going.contains(one.uid);
@@ -90,6 +92,11 @@ public final class Dependents {
       }
     }
     return found;
+  }
+
+  /** Whether {@link #find} has read all that it needs; false if it has passed over damage. */
+  public boolean isComplete() {
+    return isComplete;
   }
 
   /** Finds the objects outside the undo that lead to one of its objects through their owners. */

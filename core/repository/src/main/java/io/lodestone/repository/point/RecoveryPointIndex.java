@@ -131,6 +131,29 @@ public final class RecoveryPointIndex {
     return damage;
   }
 
+  /** Those of the damaged headers that may hide revisions in {@code (after, last]}. */
+  public List<Damage> damageBetween(long after, long last) throws IOException {
+    long fromSeq =
+        recoverable.stream()
+            .filter(range -> range.base().state().revision() <= after)
+            .mapToLong(range -> range.base().seq())
+            .max()
+            .orElse(0);
+    long toSeq =
+        recoverable.stream()
+            .filter(range -> range.end().revision() >= last)
+            .mapToLong(RecoverableRange::lastSeq)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    List<Damage> between = new ArrayList<>();
+    for (Damage one : damage) {
+      if (log.seqNeeding(one.object()).stream().allMatch(seq -> seq >= fromSeq && seq <= toSeq)) {
+        between.add(one);
+      }
+    }
+    return between;
+  }
+
   /** The damage that hides the end of the log; empty if the newest range reaches it. */
   public Optional<Damage> damageAtEnd() {
     return newest().isPresent() ? newest().get().cutBy() : damage.stream().findFirst();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
@@ -114,8 +115,7 @@ final class DeletionFinderTest {
     assertThat(find(NAMESPACE, after(unmarked)).keys)
         .hasSize(5)
         .doesNotContainKeys(SETTINGS + 0, SETTINGS + 1);
-    assertThat(find(NAMESPACE, after(before)).keys)
-        .containsOnlyKeys(SETTINGS + 0, SETTINGS + 1);
+    assertThat(find(NAMESPACE, after(before)).keys).containsOnlyKeys(SETTINGS + 0, SETTINGS + 1);
     assertThat(wholeCluster()).isEqualTo(before - 1);
   }
 
@@ -545,6 +545,38 @@ final class DeletionFinderTest {
     assertThat(find(ROUTES).keys).hasSize(30);
     assertThat(recent()).containsExactly("30 keys below /routes/");
     assertThat(wholeCluster()).isEqualTo(before);
+
+    BackupContents contents = log.repository.contents(LINEAGE, folder);
+    assertThat(contents.loggedChanges(KeyRange.all(), 1, log.revision(), version -> {})).isFalse();
+    assertThat(contents.loggedChanges(KeyRange.all(), before, log.revision(), version -> {}))
+        .isTrue();
+  }
+
+  @Test
+  void countsDamagedHeaderOnlyForRevisionsThatItMayHide() throws Exception {
+    putAll("/routes/", 3);
+    log.catchUp();
+    long intact = log.revision();
+    List<Path> known = files();
+    deleteAll("/routes/", 0, 3);
+    log.catchUp();
+    List<Path> entries = files().stream().filter(file -> !known.contains(file)).toList();
+    log.base(Reason.REQUESTED);
+    long based = log.revision();
+    putAll("/routes/", 3);
+    log.catchUp();
+    for (Path entry : entries) {
+      Files.delete(entry);
+      Files.write(entry, new byte[100]);
+    }
+    BackupContents contents = log.repository.contents(LINEAGE, folder);
+
+    assertThat(contents.loggedChanges(KeyRange.all(), 1, intact, version -> {})).isTrue();
+    assertThat(contents.loggedChanges(KeyRange.all(), intact, based, version -> {})).isFalse();
+    assertThat(contents.history(KeyRange.all(), intact, Long.MAX_VALUE, (version, row) -> {}))
+        .isFalse();
+    assertThat(contents.history(KeyRange.all(), based, Long.MAX_VALUE, (version, row) -> {}))
+        .isTrue();
   }
 
   private static DeletionChoice after(long revision) {
