@@ -67,6 +67,7 @@
     <surefire.timeout>3600</surefire.timeout>
     <!-- The phase in which jars are made. -->
     <jar.phase>package</jar.phase>
+    <test.heap>512m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- The tags of the execution slow-tests. -->
     <test.slow>slow</test.slow>
@@ -478,7 +479,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Most tests are over before far-reaching compilation pays off, and it shares the cores with the servers they start. What javac
                  has just made needs no verification; and one copy of RocksDB's library does for all processes of a module. -->
-            <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} ${test.coverage} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=${test.tmpdir} -Dlodestone.native=${project.build.directory}/native</argLine>
+            <argLine>-Xmx${test.heap} -XX:+UseSerialGC ${test.jit} ${test.coverage} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=${test.tmpdir} -Dlodestone.native=${project.build.directory}/native</argLine>
             <environmentVariables>
               <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
               <!-- No test may find the containers of the developer's own Docker engine. -->

@@ -19,6 +19,8 @@
     <module.name>io.lodestone.cli</module.name>
     <!-- The last module has the machine for itself, and most of its tests wait for processes. -->
     <test.forks>2</test.forks>
+    <!-- The architecture's tests hold a model of the whole program, which nearly fills 512 MiB. -->
+    <test.heap>768m</test.heap>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <cyclonedx.skip>false</cyclonedx.skip>
     <unmerged.groups>io.lodestone,org.rocksdb</unmerged.groups>

@@ -85,7 +85,16 @@ final class MigrationSettingsTest {
   void readsAndWritesEveryOptionAsSettingOfSameName() throws IOException {
     Map<String, String> examples =
         Map.of(
-            "TIME", "90s", "HOW", "hook", "WHEN", "after-cutover", "HOST:PORT", "127.0.0.1:1234");
+            "TIME",
+            "90s",
+            "HOW",
+            "hook",
+            "WHEN",
+            "after-cutover",
+            "HOST:PORT",
+            "127.0.0.1:1234",
+            "HARM",
+            "two-lock-holders");
     for (OptionSpec option : command().getCommandSpec().options()) {
       String name = option.names()[0].substring(2);
       if (!List.of("config", "password").contains(name)) {

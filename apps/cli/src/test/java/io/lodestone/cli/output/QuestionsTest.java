@@ -34,6 +34,6 @@ final class QuestionsTest {
   @Test
   void choosesNoPointAtEndOfInput() {
     assertThatThrownBy(() -> answering("3\n").choose(moments))
-        .hasMessageContaining("nothing was stopped");
+        .hasMessageContaining("nothing was changed");
   }
 }
