@@ -12,6 +12,7 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.plan.V2Checks;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.testkit.V2Keys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,6 +42,25 @@ final class NonKeyStateTest {
           .filteredOn(check -> check.name().equals("v2"))
           .extracting(PreflightCheck::verdict)
           .containsExactly(PreflightCheck.Verdict.WARNING);
+    }
+  }
+
+  @Test
+  void planSaysThatV2KeysAreUnknownIfHttpHasItsOwnPort() throws Exception {
+    assumeTrue(EtcdRelease.of("3.5").minor().equals("3.5"));
+    String http = "--listen-client-http-urls=http://127.0.0.1:" + FreePorts.take();
+    try (Move move =
+        new Move(source("3.5", "--enable-v2", http), EtcdRelease.of("3.5"), 1, folder)) {
+      Migration migration = move.migration(false);
+
+      assertThat(migration.plan())
+          .filteredOn(check -> check.name().equals("v2"))
+          .singleElement()
+          .satisfies(
+              check -> {
+                assertThat(check.verdict()).isEqualTo(PreflightCheck.Verdict.WARNING);
+                assertThat(check.detail()).contains("it is unknown");
+              });
     }
   }
 

@@ -65,7 +65,7 @@ public record MigrationHarms(
   public List<Harm> ofV2Keys() {
     return options.strategy().method() == MigrationMethod.BY_MEMBERS
             || source.isKine()
-            || V2Checks.ofTwoClusters(source).isEmpty()
+            || !V2Checks.areServedBy(source)
         ? List.of()
         : List.of(
             new Harm(

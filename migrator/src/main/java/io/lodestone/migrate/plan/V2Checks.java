@@ -24,14 +24,38 @@ public final class V2Checks {
       COPY
           + ". Then migrate to a new cluster; or delete them, and wait for etcd's next Raft snapshot";
 
+  private static final Set<V2Probe.Answer> UNANSWERED = Set.of(V2Probe.Answer.UNKNOWN);
+
   private V2Checks() {}
 
   static Optional<PreflightCheck> ofTwoClusters(EtcdConnection source) {
-    return ask(source).contains(V2Probe.Answer.HAS_KEYS)
+    Set<V2Probe.Answer> answers = ask(source);
+    if (answers.contains(V2Probe.Answer.HAS_KEYS)) {
+      return Optional.of(
+          PreflightCheck.warning(
+              NAME, "the source has v2 keys, which are neither migrated nor fenced", COPY));
+    }
+    return answers.equals(UNANSWERED) && canHaveV2Keys(source)
         ? Optional.of(
             PreflightCheck.warning(
-                NAME, "the source has v2 keys, which are neither migrated nor fenced", COPY))
+                NAME,
+                "no endpoint answers over HTTP, so it is unknown whether the source has v2 keys, which would stay behind",
+                "if its members run with --enable-v2, " + COPY))
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether a member shows v2 keys. No answer does not count: healthy members give none on
+   * a Unix socket, or with {@code --listen-client-http-urls}.
+   */
+  static boolean areServedBy(EtcdConnection source) {
+    return ask(source).contains(V2Probe.Answer.HAS_KEYS);
+  }
+
+  private static boolean canHaveV2Keys(EtcdConnection source) {
+    return source.endpoints().stream()
+        .filter(source::isRunning)
+        .anyMatch(member -> EtcdVersion.of(source.status(member)).minor() < 6);
   }
 
   /** For a replacement of members whose files and new release are unknown. */
@@ -54,7 +78,9 @@ public final class V2Checks {
             new PreflightCheck(
                 NAME,
                 PreflightCheck.Verdict.FINE,
-                "no v2 keys are served, but the members' files were not checked for old ones",
+                answers.equals(UNANSWERED)
+                    ? "no endpoint answers over HTTP, so the members were not checked for v2 keys"
+                    : "no v2 keys are served, but the members' files were not checked for old ones",
                 "before you add members of etcd 3.6, run: etcdutl check v2store"));
   }
 
