@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans restores into volumes that would do harm. They are refused before any Job is made. */
+/** Plans restores that would do harm. They are refused before they change anything. */
 @Tag("slow")
 @EnabledIf("io.lodestone.operator.ControlPlane#isPossible")
 final class RestoreHarmsTest {
@@ -131,8 +131,45 @@ final class RestoreHarmsTest {
     }
   }
 
+  @Test
+  void findsHarmInKeysFromRepositoryThatIsNotTheStatefulSetsOwn() throws Exception {
+    declareMembers("bare");
+    assertThat(harmOfKeys("bare")).get().asString().contains("LOST_KEYS", "has no EtcdBackup");
+
+    declareBackup("bare", "bare");
+    assertThat(harmOfKeys("bare")).get().asString().contains("LOST_KEYS", "is backed up to");
+
+    cluster.kubectl("delete etcdbackup bare");
+    String address = get(BackupResource.class, "source").getSpec().repository().address();
+    // Without its Secret, this backup does not write to the repository of the source.
+    declare(
+        "EtcdBackup",
+        "own",
+        "cluster: bare, repository: {credentialsSecret: absent, address: '" + address + "'}");
+    assertThat(harmOfKeys("bare")).isEmpty();
+  }
+
+  private static Optional<Harm> harmOfKeys(String name) throws Exception {
+    StatefulSetRestore.Source repository = repositoryOfSource();
+    return onStatefulSet(name, api -> StatefulSetRestore.of(api, repository).otherClusterForKeys());
+  }
+
   /** Plans what {@code recover --statefulset} does with the repository of the source. */
   private static List<Harm> harmsOfRecovery(String name) throws Exception {
+    StatefulSetRestore.Source repository = repositoryOfSource();
+    return onStatefulSet(
+        name,
+        api -> {
+          StatefulSetRestore restore = StatefulSetRestore.of(api, repository);
+          SubmittedRestore submitted =
+              restore.submit(
+                  new StatefulSetRestore.Volumes(false, false, false, Consent.NONE),
+                  Duration.ofMinutes(2));
+          return new VolumeRecovery(api, restore, submitted, false).plan().harms();
+        });
+  }
+
+  private static StatefulSetRestore.Source repositoryOfSource() {
     RepositoryAccess repository =
         new RepositoryAccess(
             new BucketAccess(
@@ -144,23 +181,14 @@ final class RestoreHarmsTest {
                     objects.secretKey())),
             new LocalKeyset(
                 Optional.empty(), folder.resolve("no-keyset"), SettingsLocation.of(Map.of())));
+    return new StatefulSetRestore.Source(
+        Optional.of(repository), Optional.empty(), RecoveryTarget.NEWEST);
+  }
+
+  private static <T> T onStatefulSet(String name, StatefulSetClient.Work<T> work) throws Exception {
     System.setProperty("kubeconfig", cluster.administrator().getFile().getPath());
     try {
-      return StatefulSetClient.run(
-          StatefulSetName.parse(NAMESPACE + "/" + name),
-          step -> {},
-          api -> {
-            StatefulSetRestore restore =
-                StatefulSetRestore.of(
-                    api,
-                    new StatefulSetRestore.Source(
-                        Optional.of(repository), Optional.empty(), RecoveryTarget.NEWEST));
-            SubmittedRestore submitted =
-                restore.submit(
-                    new StatefulSetRestore.Volumes(false, false, false, Consent.NONE),
-                    Duration.ofMinutes(2));
-            return new VolumeRecovery(api, restore, submitted, false).plan().harms();
-          });
+      return StatefulSetClient.run(StatefulSetName.parse(NAMESPACE + "/" + name), step -> {}, work);
     } finally {
       System.clearProperty("kubeconfig");
     }

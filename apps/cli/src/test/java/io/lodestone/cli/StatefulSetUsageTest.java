@@ -29,6 +29,7 @@ final class StatefulSetUsageTest {
         "recover --statefulset a/b --keyset keyset.json | --keyset needs a repository",
         "recover --repository /mnt/backups --reset-root-password | needs --statefulset",
         "restore keys /a --statefulset a/b --from-snapshot-file a.db | --from-snapshot-file cannot be used",
+        "restore keys /a --repository /mnt/backups --accept lost-keys | --accept needs --statefulset",
         "restore keys --statefulset a/b | no keys are selected"
       })
   void refusesLineWithoutReadingSettings(String line, String message, @TempDir Path folder)

@@ -31,6 +31,7 @@ public final class StatefulSetRestore {
   private static final DateTimeFormatter NAME_TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(2);
+  private static final String MAY_BE_IN_USE = "it has no EtcdBackup, and may be in use";
 
   private final StatefulSetClient client;
   private final Source source;
@@ -80,37 +81,51 @@ public final class StatefulSetRestore {
    */
   Optional<Harm> otherCluster(RestoreResource plan) {
     String lineage = plan.getStatus().point.orElseThrow().lineage();
-    if (backup
-        .filter(
-            own ->
-                own.getSpec().repository().address().equals(repositoryAddress())
-                    || own.getStatus().lineage.equals(Optional.of(lineage)))
-        .isPresent()) {
+    if (readsOwnBackup()
+        || backup.flatMap(own -> own.getStatus().lineage).equals(Optional.of(lineage))) {
       return Optional.empty();
     }
-    return backup
-        .map(own -> "it is backed up to " + own.getSpec().repository().address())
+    return otherBackup()
         .or(
             () ->
                 Conditions.unmet(plan).stream()
                     .filter(one -> one.getType().equals(EtcdRestoreStatus.MEMBERS_ARE_EMPTY))
                     .map(Condition::getMessage)
                     .findFirst())
-        .or(
-            () ->
-                Optional.of("it has no EtcdBackup, and may be in use")
-                    .filter(any -> isReplacedUnseen(plan)))
-        .map(
-            sign ->
-                new Harm(
-                    Harm.Kind.LOST_KEYS,
-                    "all keys of "
-                        + client.name()
-                        + " at "
-                        + client.server()
-                        + " would be replaced, but it may be another cluster than the backup's: "
-                        + sign,
-                    "check kubectl's current context"));
+        .or(() -> Optional.of(MAY_BE_IN_USE).filter(any -> isReplacedUnseen(plan)))
+        .map(sign -> lostKeys("all keys of " + where() + " would be replaced", sign));
+  }
+
+  /** Returns the same harm for a restore of keys, whose cluster is always in use. */
+  public Optional<Harm> otherClusterForKeys() {
+    return readsOwnBackup()
+        ? Optional.empty()
+        : Optional.of(
+            lostKeys(
+                "the keys would be written to " + where(), otherBackup().orElse(MAY_BE_IN_USE)));
+  }
+
+  /** Whether the repository is that of the StatefulSet's backup, or its copy. */
+  private boolean readsOwnBackup() {
+    return backup.stream()
+        .map(BackupResource::getSpec)
+        .flatMap(spec -> Stream.concat(Stream.of(spec.repository()), spec.copyTo().stream()))
+        .anyMatch(own -> own.address().equals(repositoryAddress()));
+  }
+
+  private Optional<String> otherBackup() {
+    return backup.map(own -> "it is backed up to " + own.getSpec().repository().address());
+  }
+
+  private String where() {
+    return client.name() + " at " + client.server();
+  }
+
+  private static Harm lostKeys(String effect, String sign) {
+    return new Harm(
+        Harm.Kind.LOST_KEYS,
+        effect + ", but it may be another cluster than the backup's: " + sign,
+        "check kubectl's current context");
   }
 
   /** The operator does not ask members that are to be replaced in any case. */

@@ -2,6 +2,7 @@ package io.lodestone.cli.restore;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Outcome;
+import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -129,6 +130,7 @@ public final class RestoreKeysCommand implements Callable<Ending> {
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final StatefulSetOption statefulSet = new StatefulSetOption();
+  @Mixin private final AcceptOption accept = new AcceptOption();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
@@ -144,6 +146,7 @@ public final class RestoreKeysCommand implements Callable<Ending> {
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }
+    statefulSet.requireFor("--accept");
     if (statefulSet.isGiven()) {
       return restoreIntoStatefulSet();
     }
@@ -173,6 +176,7 @@ public final class RestoreKeysCommand implements Callable<Ending> {
         "--overwrite",
         "--delete-extra",
         "--with-leases",
+        "--accept",
         "--dry-run",
         "--show");
     StatefulSetKeys restore =
@@ -190,7 +194,9 @@ public final class RestoreKeysCommand implements Callable<Ending> {
         client ->
             dryRun
                 ? restore.printManifests(client)
-                : Runner.of(command).run(restore.operation(client), restore::print));
+                : Runner.of(command)
+                    .accepting(accept.consent())
+                    .run(restore.operation(client), restore::print));
   }
 
   private PartialRestore restore(Display display) throws IOException {

@@ -54,16 +54,19 @@ record StatefulSetKeys(
    * The operator's Job runs the {@code KeysOperation}, and reports its shortfalls in the status.
    */
   Operation<Plan, RestoreResource> operation(StatefulSetClient client) {
+    StatefulSetRestore restore = StatefulSetRestore.of(client, source);
     return new Operation<>() {
       @Override
       public Plan plan() {
-        return new Plan.Simple(new Target.Named("StatefulSet", client.name().toString()));
+        return new Plan.Simple(
+            List.of(new Target.Named("StatefulSet", client.name().toString())),
+            restore.otherClusterForKeys().stream().toList());
       }
 
       @Override
       public RestoreResource act(Plan plan, Consent consent)
           throws IOException, InterruptedException {
-        return submit(client);
+        return submit(client, restore);
       }
 
       @Override
@@ -77,10 +80,9 @@ record StatefulSetKeys(
     output.print(report(outcome.result().getStatus()).shortfalls(outcome.shortfalls()));
   }
 
-  private RestoreResource submit(StatefulSetClient client)
+  private RestoreResource submit(StatefulSetClient client, StatefulSetRestore restore)
       throws IOException, InterruptedException {
-    SubmittedRestore submitted =
-        StatefulSetRestore.of(client, source).submit(spec(target.canAsk()));
+    SubmittedRestore submitted = restore.submit(spec(target.canAsk()));
     RestoreResource result = submitted.awaitEnd();
     SubmittedRestore.warnings(result).forEach(warning -> target.say("warning: " + warning));
     if (target.canAsk()) {
