@@ -19,7 +19,11 @@ import java.util.Set;
  * @param problems why the backup cannot be relied on
  */
 public record StatefulSetStatus(
-    String name, EtcdBackupStatus reported, List<Remark> problems, List<Remark> warnings) {
+    String name,
+    EtcdBackupStatus reported,
+    boolean encrypted,
+    List<Remark> problems,
+    List<Remark> warnings) {
   /** The operator reports every ten seconds. The rest allows for clocks that differ. */
   private static final Duration OUTDATED = Duration.ofMinutes(2);
 
@@ -71,6 +75,7 @@ public record StatefulSetStatus(
     return new StatefulSetStatus(
         backup.key(),
         status,
+        backup.getSpec().repository().keysetSecret().isPresent(),
         problems.stream().map(Conditions::remark).toList(),
         warnings.stream().map(Conditions::remark).toList());
   }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.BackupResource;
+import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.operator.crd.EtcdBackupStatus;
+import io.lodestone.operator.crd.ResourceJson;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -44,8 +47,24 @@ final class StatefulSetStatusTest {
     assertThat(StatefulSetStatus.of(backup, Optional.empty(), REPORTED).problems()).hasSize(1);
   }
 
+  @Test
+  void reportsWhetherBackupIsEncrypted() {
+    BackupResource plain = writing(Map.of("address", "s3://backups"));
+
+    assertThat(StatefulSetStatus.of(plain, Optional.empty(), REPORTED).encrypted()).isFalse();
+    assertThat(StatefulSetStatus.of(writing(), Optional.empty(), REPORTED).encrypted()).isTrue();
+  }
+
   private static BackupResource writing() {
+    return writing(Map.of("address", "s3://backups", "keysetSecret", "keyset"));
+  }
+
+  private static BackupResource writing(Map<String, String> repository) {
     BackupResource backup = new BackupResource();
+    backup.setSpec(
+        ResourceJson.mapper()
+            .convertValue(
+                Map.of("cluster", "etcd", "repository", repository), EtcdBackupSpec.class));
     backup.getStatus().observedTime = Optional.of(REPORTED.toString());
     backup.setReady(Assessment.yes("Writing", "storing every change"));
     return backup;

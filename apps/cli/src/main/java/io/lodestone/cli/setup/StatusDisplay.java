@@ -64,10 +64,7 @@ final class StatusDisplay {
     addRemarks(json, "problem", status.problems());
     addRemarks(json, "warning", status.warnings());
     addCoverage(json, new CoverageDisplay(status.coverage(), now), "  ");
-    json.put("encrypted", status.encrypted());
-    if (!status.encrypted()) {
-      lines.add("  not encrypted: whoever can read the repository can read every key and value");
-    }
+    addEncryption(json, status.encrypted());
     addRecovery(json, status.recovery());
     status.rehearsal().ifPresent(rehearsal -> addRehearsal(json, rehearsal, now));
     status.requests().ifPresent(requests -> addRequests(json, requests));
@@ -75,6 +72,13 @@ final class StatusDisplay {
     status.earlier().forEach(one -> addEarlier(predecessors.addObject(), one, now));
     if (status.earlier().stream().anyMatch(one -> one.keptBecause().isEmpty())) {
       lines.add("  " + thinning.get());
+    }
+  }
+
+  private void addEncryption(ObjectNode json, boolean encrypted) {
+    json.put("encrypted", encrypted);
+    if (!encrypted) {
+      lines.add("  not encrypted: whoever can read the repository can read every key and value");
     }
   }
 
@@ -100,6 +104,7 @@ final class StatusDisplay {
     reported.addTo(json);
     addRemarks(json, "problem", status.problems());
     addRemarks(json, "warning", status.warnings());
+    addEncryption(json, status.encrypted());
   }
 
   /** A failed one is among the warnings. */
