@@ -53,6 +53,13 @@ spec:
               cluster must be running and empty: every revision is replayed through
               its API, without users and roles.'
             properties:
+              accept:
+                description: 'Without volumes or keys: harms to go on despite. With
+                  lost-authentication, a backup that demands a login is restored into
+                  a cluster that serves anybody.'
+                items:
+                  type: string
+                type: array
               backup:
                 description: The EtcdBackup to restore from.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
@@ -251,7 +258,9 @@ spec:
                 : !has(oldSelf.toRevision)) && (has(self.toTime) ? has(oldSelf.toTime)
                 && self.toTime == oldSelf.toTime : !has(oldSelf.toTime)) && (has(self.volumes)
                 ? has(oldSelf.volumes) && self.volumes == oldSelf.volumes : !has(oldSelf.volumes))
-                && has(self.keys) == has(oldSelf.keys) && (oldSelf.planOnly || !self.planOnly)'
+                && (has(self.accept) ? has(oldSelf.accept) && self.accept == oldSelf.accept
+                : !has(oldSelf.accept)) && has(self.keys) == has(oldSelf.keys) &&
+                (oldSelf.planOnly || !self.planOnly)'
             - message: set exactly one of backup and repository
               rule: has(self.backup) != has(self.repository)
             - message: toRevision and toTime cannot both be set
@@ -260,6 +269,8 @@ spec:
               rule: '!(has(self.volumes) && has(self.keys))'
             - message: planOnly needs volumes.replace; for keys, set keys.dryRun
               rule: '!self.planOnly || (has(self.volumes) && has(self.volumes.replace))'
+            - message: accept is for a new, running cluster; for volumes, set volumes.accept
+              rule: '!has(self.accept) || !(has(self.volumes) || has(self.keys))'
           status:
             description: The restore's progress. It is Ready once it is complete.
             properties:

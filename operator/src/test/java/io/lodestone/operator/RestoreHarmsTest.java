@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.lodestone.api.Consent;
@@ -25,6 +26,7 @@ import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
 import io.lodestone.operator.crd.LodestoneResource;
 import io.lodestone.operator.crd.ResourceJson;
 import io.lodestone.operator.crd.RestoreResource;
+import io.lodestone.operator.restore.LocalWorker;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.Restore;
@@ -231,6 +233,54 @@ final class RestoreHarmsTest {
       declare("EtcdRestore", "admitted", restore + ", accept: [lost-authentication]}");
       awaitReason("admitted", "Planned");
     }
+  }
+
+  @Test
+  void restoresGuardedBackupIntoOpenClusterOnlyIfAccepted() throws Exception {
+    try (EtcdCluster locked =
+            EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("locked"))
+                .flags("--bcrypt-cost=4")
+                .start();
+        EtcdCluster open = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("open")).start()) {
+      locked.etcdctl("put", "key", "private");
+      locked.etcdctl("user", "add", "root:secret");
+      locked.etcdctl("user", "grant-role", "root", "root");
+      locked.etcdctl("auth", "enable");
+      cluster.kubectl("create secret generic locked --from-literal=etcd-root-password=secret");
+      declare(
+          "EtcdCluster",
+          "locked",
+          "endpoints: ['" + locked.endpoints().get(0) + "'], loginSecret: locked");
+      declareBackup("locked", "locked");
+      declare("EtcdCluster", "open", "endpoints: ['" + open.endpoints().get(0) + "']");
+      eventually()
+          .until(() -> get(BackupResource.class, "locked").getStatus().durableRevision.isPresent());
+
+      declare("EtcdRestore", "refused", "cluster: open, backup: locked");
+      LocalWorker refused = startWorker("refused");
+      try (refused) {
+        assertThat(awaitReason("refused", "AuthenticationIsLost"))
+            .contains("accept: [lost-authentication]");
+      }
+      assertThat(open.etcdctl("get", "key")).doesNotContain("private");
+
+      declare(
+          "EtcdRestore",
+          "accepted",
+          "cluster: open, backup: locked, accept: [lost-authentication]");
+      try (LocalWorker worker = startWorker("accepted")) {
+        worker.awaitEnd();
+      }
+      awaitReason("accepted", "Completed");
+      assertThat(open.etcdctl("get", "key")).contains("private");
+    }
+  }
+
+  private static LocalWorker startWorker(String restore) throws Exception {
+    String job = restore + "-restore";
+    eventually().until(() -> object(Job.class, job).get() != null);
+    return LocalWorker.start(
+        cluster.account(NAMESPACE, job), NAMESPACE, job, folder.resolve("secrets"), folder);
   }
 
   /** Declares a StatefulSet of two members with old data, and an EtcdCluster of the same name. */

@@ -29,6 +29,7 @@ import java.util.Optional;
             + " && (has(self.toRevision) ? has(oldSelf.toRevision) && self.toRevision == oldSelf.toRevision : !has(oldSelf.toRevision))"
             + " && (has(self.toTime) ? has(oldSelf.toTime) && self.toTime == oldSelf.toTime : !has(oldSelf.toTime))"
             + " && (has(self.volumes) ? has(oldSelf.volumes) && self.volumes == oldSelf.volumes : !has(oldSelf.volumes))"
+            + " && (has(self.accept) ? has(oldSelf.accept) && self.accept == oldSelf.accept : !has(oldSelf.accept))"
             + " && has(self.keys) == has(oldSelf.keys)"
             + " && (oldSelf.planOnly || !self.planOnly)",
     message = EtcdRestoreSpec.UNCHANGEABLE)
@@ -44,6 +45,9 @@ import java.util.Optional;
 @ValidationRule(
     value = "!self.planOnly || (has(self.volumes) && has(self.volumes.replace))",
     message = "planOnly needs volumes.replace; for keys, set keys.dryRun")
+@ValidationRule(
+    value = "!has(self.accept) || !(has(self.volumes) || has(self.keys))",
+    message = "accept is for a new, running cluster; for volumes, set volumes.accept")
 public record EtcdRestoreSpec(
     @JsonPropertyDescription("The EtcdCluster to restore into.")
         @Required
@@ -77,7 +81,12 @@ public record EtcdRestoreSpec(
     @JsonPropertyDescription(
             "With volumes.replace: find the point and run all checks, but stop nothing, and wait with the reason Planned. Set it to false to restore that point.")
         @Default("false")
-        boolean planOnly) {
+        boolean planOnly,
+    @JsonPropertyDescription(
+            "Without volumes or keys: harms to go on despite. With lost-authentication, a backup"
+                + " that demands a login is restored into a cluster that serves anybody.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> accept) {
   static final String UNCHANGEABLE =
       "a restore cannot be changed, except keys.dryRun or planOnly to false: delete it, and create another one";
 

@@ -2,6 +2,7 @@ package io.lodestone.operator.restore;
 
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Outcome;
 import io.lodestone.client.ClientOptions;
@@ -92,12 +93,12 @@ final class RestoreAttempt {
       if (task.keys().isPresent()) {
         keys(task, cluster);
       } else {
-        intoEmptyCluster(options, clusterId);
+        intoEmptyCluster(options, clusterId, task.consent());
       }
     }
   }
 
-  private void intoEmptyCluster(ClientOptions options, long clusterId)
+  private void intoEmptyCluster(ClientOptions options, long clusterId, Consent consent)
       throws IOException, InterruptedException {
     String target = Long.toHexString(clusterId);
     MigrationListener listener =
@@ -119,11 +120,17 @@ final class RestoreAttempt {
     if (progress.claimed.equals(Optional.of(target))) {
       migration.adopt(job.name(), clusterId);
     }
-    progress.revision =
-        Optional.of(
-            migration
-                .run(job.name(), restore.reportingTo(new Reading())::openForNewCluster)
-                .revision());
+    ColdMigration.Source source = restore.reportingTo(new Reading())::openForNewCluster;
+    try {
+      progress.revision =
+          Optional.of(
+              migration.operation(job.name(), source).run(consent).requireComplete().revision());
+    } catch (HarmNotAcceptedException e) {
+      throw new ConditionException(
+          EtcdRestoreStatus.AUTHENTICATION_IS_LOST,
+          String.valueOf(e.getMessage()),
+          e.hint() + ", or create the restore again with accept: [lost-authentication]");
+    }
   }
 
   private void intoVolume(RestoreTask.MemberVolume volume, long point)

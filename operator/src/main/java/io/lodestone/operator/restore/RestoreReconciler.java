@@ -389,7 +389,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
             Optional.of(target),
             resource.getSpec().keys(),
             Optional.empty(),
-            RestoreTask.Search.of(RestorePoints.asked(resource))),
+            RestoreTask.Search.of(RestorePoints.asked(resource)),
+            resource.getSpec().accept()),
         job.pod(RestoreWorker.KIND, List.of(repository, target)),
         List.of());
     return job;

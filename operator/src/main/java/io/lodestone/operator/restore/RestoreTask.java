@@ -1,5 +1,8 @@
 package io.lodestone.operator.restore;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.SecretEntry;
@@ -9,7 +12,9 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.deletions.DeletionChoice;
 import io.lodestone.restore.recover.DataReplacement;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What one worker restores. Immutable.
@@ -17,6 +22,7 @@ import java.util.Optional;
  * @param cluster the running target; empty for a volume
  * @param keys the keys to put into it; empty for all revisions
  * @param search what the keys' point was found for, if that was not a revision or a time
+ * @param accept the harms to accept for a new, running cluster
  */
 record RestoreTask(
     AccessSettings repository,
@@ -24,7 +30,15 @@ record RestoreTask(
     Optional<AccessSettings> cluster,
     Optional<EtcdRestoreSpec.IntoKeys> keys,
     Optional<MemberVolume> volume,
-    Optional<Search> search) {
+    Optional<Search> search,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> accept) {
+  /** An unknown name accepts nothing. */
+  Consent consent() {
+    return new Consent(
+        accept.stream()
+            .flatMap(label -> Harm.Kind.labeled(label).stream())
+            .collect(Collectors.toSet()));
+  }
 
   /**
    * A point at which keys may be taken from before their deletion.

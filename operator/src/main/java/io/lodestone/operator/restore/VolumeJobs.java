@@ -247,7 +247,8 @@ record VolumeJobs(OperatorContext operator, RestoreResource resource, VolumeChec
         Optional.empty(),
         Optional.empty(),
         Optional.of(target),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** No member of an earlier restore of the same point can join this one. */
