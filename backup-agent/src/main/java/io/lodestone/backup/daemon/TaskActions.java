@@ -30,6 +30,7 @@ import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.maintenance.CompactBackup;
 import io.lodestone.repository.maintenance.ExpireBackup;
+import io.lodestone.repository.maintenance.SynthesizeBase;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
@@ -122,7 +123,7 @@ final class TaskActions {
       throws IOException, InterruptedException {
     switch (task) {
       case BASE -> base(backup);
-      case SYNTHESIZE -> synthesize(backup);
+      case SYNTHESIZE -> synthesize(clusterId, backup);
       case COMPACT -> compact(clusterId);
       case EXPIRE -> expire(clusterId);
       case VERIFY -> verify(clusterId);
@@ -137,11 +138,20 @@ final class TaskActions {
     boolean unused = made(backup.requestBase());
   }
 
-  private void synthesize(Backup backup) throws InterruptedException {
-    LOG.atInfo()
-        .addKeyValue("cluster", plan.name())
-        .addKeyValue("made", made(backup.requestSynthesis(workDirectory)))
-        .log("synthesized a base from the log");
+  private void synthesize(long clusterId, Backup backup) throws IOException, InterruptedException {
+    try (Repository repository = open()) {
+      boolean made =
+          new SynthesizeBase(
+                  repository,
+                  newest(repository, clusterId),
+                  () -> made(backup.requestSynthesis(workDirectory)))
+              .run(Consent.NONE)
+              .requireComplete();
+      LOG.atInfo()
+          .addKeyValue("cluster", plan.name())
+          .addKeyValue("made", made)
+          .log("synthesized a base from the log");
+    }
   }
 
   private static boolean made(Future<Boolean> base) throws InterruptedException {

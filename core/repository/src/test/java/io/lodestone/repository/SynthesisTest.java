@@ -3,6 +3,7 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LeaseId;
 import io.lodestone.repository.FaultyStore.Died;
@@ -11,6 +12,7 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.maintenance.SynthesizeBase;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
@@ -174,6 +176,26 @@ final class SynthesisTest {
       assertThat(agent.synthesizeBase(folder)).isTrue();
     }
     assertThat(Repository.open(store).describe().lineages().get(0).bases()).hasSize(2);
+  }
+
+  @Test
+  void provesBaseThatRunningWriterWasAskedFor() throws Exception {
+    ObjectStore store = new MemoryObjectStore();
+    try (RepositoryWriter agent = Histories.writer(store)) {
+      Histories.feed(agent, Histories.some(45), 5);
+      Repository repository = Repository.open(store);
+
+      assertThat(
+              new SynthesizeBase(repository, Histories.LINEAGE, () -> true)
+                  .run(Consent.NONE)
+                  .shortfalls())
+          .hasSize(1);
+      assertThat(
+              new SynthesizeBase(repository, Histories.LINEAGE, () -> agent.synthesizeBase(folder))
+                  .run(Consent.NONE)
+                  .shortfalls())
+          .isEmpty();
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.maintenance.AcceptFindings;
+import io.lodestone.repository.maintenance.UnmarkRevision;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
 import java.time.Clock;
@@ -84,7 +85,9 @@ final class BackupRequests {
       Repository repository = Repository.open(store, settings.cipher());
       Lineage lineage = repository.resolver(Clock.systemUTC()).naming(request.lineage()).current();
       if (request.action().equals(UNMARK)) {
-        repository.unmark(lineage, request.revision().orElseThrow());
+        UnmarkRevision.of(repository, lineage, request.revision().orElseThrow())
+            .run(Consent.NONE)
+            .requireComplete();
       } else {
         new AcceptFindings(
                 repository, lineage, Optional.empty(), Optional.empty(), Clock.systemUTC())

@@ -1,7 +1,5 @@
 package io.lodestone.cli.backup;
 
-import io.lodestone.api.Operation;
-import io.lodestone.api.Target;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
@@ -10,6 +8,7 @@ import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.maintenance.UnmarkRevision;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -47,13 +46,10 @@ public final class BackupUnmarkCommand implements Callable<Ending> {
       Lineage chosen = lineage.choose(opened);
       return Runner.of(command)
           .run(
-              Operation.atomic(new Target.Backup(opened.location()), () -> unmark(opened, chosen)),
-              (plan, outcome) -> output.print(outcome.result()));
+              UnmarkRevision.of(opened, chosen, revision),
+              (plan, outcome) ->
+                  output.print(
+                      new Report().fact("lineage", chosen).fact("unmarkedRevision", revision)));
     }
-  }
-
-  private Report unmark(Repository opened, Lineage chosen) throws IOException {
-    opened.unmark(chosen, revision);
-    return new Report().fact("lineage", chosen).fact("unmarkedRevision", revision);
   }
 }

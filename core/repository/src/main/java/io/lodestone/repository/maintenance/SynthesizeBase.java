@@ -16,15 +16,28 @@ import java.util.List;
  * Builds a new base from the newest one and the log after it. The result says whether one was
  * needed. It proves that the newest base has reached the planned end of the log.
  *
- * @param spoolDirectory for rows that do not fit into memory
+ * @param writer has the lineage's writer build the base, and returns once that is durable
  */
 public record SynthesizeBase(
-    Repository repository,
-    Lineage lineage,
-    WriterIdentity holder,
-    WriterSettings settings,
-    Path spoolDirectory)
+    Repository repository, Lineage lineage, Operation.Action<Boolean> writer)
     implements Operation<LogEnd, Boolean> {
+  /**
+   * Builds the base with a writer of its own, for a lineage that no agent writes.
+   *
+   * @param spoolDirectory for rows that do not fit into memory
+   */
+  public SynthesizeBase(
+      Repository repository,
+      Lineage lineage,
+      WriterIdentity holder,
+      WriterSettings settings,
+      Path spoolDirectory) {
+    this(
+        repository,
+        lineage,
+        () -> repository.synthesizeBase(lineage, holder, settings, spoolDirectory));
+  }
+
   @Override
   public LogEnd plan() throws IOException {
     return LogEnd.of(repository, lineage);
@@ -32,7 +45,7 @@ public record SynthesizeBase(
 
   @Override
   public Boolean act(LogEnd plan, Consent consent) throws IOException, InterruptedException {
-    return repository.synthesizeBase(lineage, holder, settings, spoolDirectory);
+    return writer.perform();
   }
 
   @Override
