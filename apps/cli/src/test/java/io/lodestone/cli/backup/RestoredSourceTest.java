@@ -43,18 +43,16 @@ final class RestoredSourceTest {
           first.signal("CONT");
           first.awaitDurable(5);
         } else {
-          assertThat(
-                  Cli.report(
-                          "backup",
-                          "run",
-                          "--until-caught-up",
-                          "--endpoints",
-                          restored.member(0).endpoint(),
-                          "--repository",
-                          repository)
-                      .path("lineage")
-                      .asText())
-              .endsWith("-2");
+          Cli.Outcome run =
+              Cli.run(
+                  Cli.words(
+                      "backup run --until-caught-up --output json --endpoints",
+                      restored.member(0).endpoint(),
+                      "--repository",
+                      repository));
+          assertThat(run.exitCode()).isEqualTo(3);
+          assertThat(run.err()).contains("the cluster has lost data");
+          assertThat(run.json().path("lineage").asText()).endsWith("-2");
         }
       }
     }
