@@ -308,6 +308,7 @@ final class StoredFormatsTest {
               "migrate",
               "run",
               "--cutover-when-steady",
+              "--accept=two-lock-holders",
               "--lease-grace",
               "1ms",
               "--endpoints",

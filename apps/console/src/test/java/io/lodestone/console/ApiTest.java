@@ -101,11 +101,16 @@ final class ApiTest {
   void theRoutesHaveTheFieldsThatAreDocumented() throws Exception {
     etcd.fill("/documented/", 200);
     stage.awaitBackup("backups", etcd.deletePrefix("/documented/"));
-    await()
-        .atMost(Stage.PATIENCE)
-        .until(() -> !api.json(PROD + "/moments").path("massDeletions").isEmpty());
-    etcd.fill("/documented/", 200); // or "the last mass deletion" has two meanings in another test
     Map<String, JsonNode> answers = new LinkedHashMap<>();
+    // A mass deletion is listed only until its keys are back.
+    answers.put(
+        "…/moments",
+        await()
+            .atMost(Stage.PATIENCE)
+            .until(
+                () -> api.json(PROD + "/moments"),
+                found -> !found.path("massDeletions").isEmpty()));
+    etcd.fill("/documented/", 200); // or "the last mass deletion" has two meanings in another test
     answers.put("/jobs/ID", run("inspect", Map.of()));
     assertThat(run("drill", Map.of()).path("state").asText()).isEqualTo("done");
     assertThat(run("mark", Map.of("at", Long.toString(first))).path("state").asText())
@@ -127,7 +132,6 @@ final class ApiTest {
             "changes?at=" + first,
             "usage?measure=size",
             "backups",
-            "moments",
             "search?text=key",
             "restore?target=recover")) {
       answers.put("…/" + path.replaceFirst("\\?.*", ""), api.json(PROD + "/" + path));
