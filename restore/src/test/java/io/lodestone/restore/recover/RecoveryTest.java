@@ -1179,9 +1179,10 @@ final class RecoveryTest {
     assertThat(machine.resolve("/etc/lodestone/other.json")).doesNotExist();
     assertThat(warnings)
         .filteredOn(text -> text.contains("keyset"))
-        .singleElement()
-        .asString()
-        .contains("cluster other", "/etc/lodestone/other.json");
+        .as("the plan's warning, and the shortfall at the end")
+        .hasSize(2)
+        .allSatisfy(
+            text -> assertThat(text).contains("cluster other", "/etc/lodestone/other.json"));
   }
 
   @Test
