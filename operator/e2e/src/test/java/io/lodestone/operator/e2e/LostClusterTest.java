@@ -12,10 +12,12 @@ import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
 import io.lodestone.operator.crd.RestoreResource;
+import io.lodestone.repository.keys.Keyset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -111,12 +113,21 @@ final class LostClusterTest {
             TestNamespace.message(here.awaitReason(BackupResource.class, "etcd", "SecretNotFound")))
         .contains("no Secret backups");
     here.awaitReason(ClusterResource.class, "etcd", "Healthy");
-    here.putSecret(
-        "backups", Map.of("AWS_ACCESS_KEY_ID", "test-access", "AWS_SECRET_ACCESS_KEY", "mistyped"));
+    Map<String, String> secret =
+        new HashMap<>(
+            Map.of(
+                "AWS_ACCESS_KEY_ID",
+                "test-access",
+                "AWS_SECRET_ACCESS_KEY",
+                "mistyped",
+                "keyset.json",
+                Keyset.generate().toJson()));
+    here.putSecret("backups", secret);
     assertThat(TestNamespace.message(here.awaitReason(BackupResource.class, "etcd", "Failing")))
         .containsIgnoringCase("signature")
         .doesNotContain("mistyped");
-    here.putCredentials();
+    secret.put("AWS_SECRET_ACCESS_KEY", "test-secret\n");
+    here.putSecret("backups", secret);
     here.awaitReason(BackupResource.class, "etcd", "Writing");
   }
 
