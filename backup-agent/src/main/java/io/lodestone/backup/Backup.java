@@ -534,9 +534,11 @@ public final class Backup implements Operation<Plan, BackupReport> {
       return runOrAskWriter(open.cluster(), open.repository());
     }
     BackupDestination destination = destination();
-    try (EtcdConnection cluster = EtcdConnection.open(((ByAddress) access).cluster());
-        Repository repository = destination.openForBackup(consent)) {
-      return runOrAskWriter(cluster, repository);
+    try (EtcdConnection cluster = EtcdConnection.open(((ByAddress) access).cluster())) {
+      long unused = cluster.clusterId(); // A wrong address or login must create no repository.
+      try (Repository repository = destination.openForBackup(consent)) {
+        return runOrAskWriter(cluster, repository);
+      }
     }
   }
 

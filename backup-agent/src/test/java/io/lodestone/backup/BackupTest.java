@@ -164,12 +164,15 @@ final class BackupTest {
   }
 
   @Test
-  void aClusterThatIsAwayIsUnavailable() {
+  void createsNoRepositoryForUnavailableCluster() throws Exception {
     Duration brief = Duration.ofMillis(200);
     ClientOptions nobody =
         ClientOptions.of("127.0.0.1:" + FreePorts.take()).withTimeouts(brief, brief);
     assertThatThrownBy(Backup.of(nobody, repository()).snapshot()::run)
         .isInstanceOf(UnavailableException.class);
+    try (ObjectStore store = ObjectStores.open(repository())) {
+      assertThat(Repository.exists(store)).isFalse();
+    }
   }
 
   @Test
