@@ -39,16 +39,19 @@ final class LineageCopier {
           storage.store().location() + " cannot be copied into itself", "use a different address");
     }
     copy.root().requireConditions();
-    copy.root().announce(storage.root().version());
-    // The origin goes first: without it, a restore from the copy would not know of a loss of data.
     Optional<LineageOrigin> origin = storage.origins().recorded(lineage);
     Optional<LineageOrigin> copied =
         origin.isPresent() ? copy.origins().recorded(lineage) : Optional.empty();
-    if (origin.isPresent() && copied.map(origin.get()::updates).orElse(true)) {
-      copy.origins().record(lineage, origin.get());
-    }
-    new SuccessionLog(storage.origins()).copyTo(new SuccessionLog(copy.origins()));
-    storage.fileSets().copyTo(copy.fileSets());
+    RepositoryCopyRun.Preparation notes =
+        () -> {
+          copy.root().announce(storage.root().version());
+          // Without the origin, a restore from the copy would not know of a loss of data.
+          if (origin.isPresent() && copied.map(origin.get()::updates).orElse(true)) {
+            copy.origins().record(lineage, origin.get());
+          }
+          new SuccessionLog(storage.origins()).copyTo(new SuccessionLog(copy.origins()));
+          storage.fileSets().copyTo(copy.fileSets());
+        };
     // Read first, so that the copy never counts as repaired by a base that it lacks.
     MemberChecks.State members =
         new MemberChecks(storage.log(lineage)).readForCopy(settings.writer().clock().instant());
@@ -56,8 +59,7 @@ final class LineageCopier {
         .await(copy.log(lineage), lineage, settings.holder(), settings.writer().clock());
     RepositoryCopyReport report =
         RepositoryCopyRun.copy(
-            storage.log(lineage), copy.log(lineage), copy.root(), lineage, settings, damage);
-    // Only now is it certain that the lineage of this name in the copy is the same cluster's.
+            storage.log(lineage), copy.log(lineage), copy.root(), lineage, settings, damage, notes);
     new OwnerRecords(storage.origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
     new MemberChecks(copy.log(lineage)).replaceWith(members);
     if (origin.isPresent() && copied.isPresent() && origin.get().hasEndedLossOf(copied.get())) {

@@ -7,11 +7,23 @@ import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.Encryption;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.storage.RepositoryRoot;
+import io.lodestone.repository.storage.RepositoryStorage;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -42,6 +54,7 @@ public record RepositoryCopy(
 
   @Override
   public Plan plan() throws IOException {
+    requireSameKeys();
     return new Plan.Simple(
         List.of(new Target.Backup(store.location()), new Target.Backup(original.location())),
         encryption.harmsOfCopy(original, store));
@@ -49,6 +62,7 @@ public record RepositoryCopy(
 
   @Override
   public Result act(Plan plan, Consent consent) throws IOException, InterruptedException {
+    requireSameKeys();
     consent.require(encryption.harmsOfCopy(original, store));
     Repository copy = Repository.openOrCreate(store, original.cipher());
     Map<Lineage, RepositoryCopyReport> copied = new LinkedHashMap<>();
@@ -69,6 +83,44 @@ public record RepositoryCopy(
       copied.put(lineage, report);
     }
     return new Result(copied, damaged);
+  }
+
+  /**
+   * Refuses to begin a copy beside backups that have other keys, or none. Their owner could no
+   * longer verify the repository, and a writer without a keyset would be locked out.
+   */
+  private void requireSameKeys() throws IOException {
+    List<Lineage> there = RepositoryStorage.lineagesIn(store);
+    if (there.isEmpty()) {
+      return;
+    }
+    List<Lineage> own = original.lineages();
+    if (!Collections.disjoint(own, there)) {
+      return;
+    }
+    Set<Optional<Encryption>> ownKeys = newestKeys(own, original::log);
+    Set<Optional<Encryption>> otherKeys =
+        newestKeys(there, one -> new EntryLog(store, ContentCipher.NONE, one.toString()));
+    if (!ownKeys.isEmpty() && !otherKeys.isEmpty() && Collections.disjoint(ownKeys, otherKeys)) {
+      throw new LodestoneException(
+          store.location()
+              + " has the backup of another cluster, which is not encrypted like this one; nothing was changed",
+          "copy to a place of its own; another prefix in the bucket is enough");
+    }
+  }
+
+  /** Returns the key of each lineage's newest point, or an empty value for one that is plain. */
+  private static Set<Optional<Encryption>> newestKeys(
+      List<Lineage> lineages, Function<Lineage, EntryLog> logs) throws IOException {
+    Set<Optional<Encryption>> keys = new HashSet<>();
+    for (Lineage lineage : lineages) {
+      EntryLog log = logs.apply(lineage).unauthenticated();
+      Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, first -> true).newest();
+      if (newest.isPresent()) {
+        keys.add(RepositoryRoot.keyOf(log, newest.get()));
+      }
+    }
+    return keys;
   }
 
   private RepositoryCopySettings countingFrom(long bytes) {

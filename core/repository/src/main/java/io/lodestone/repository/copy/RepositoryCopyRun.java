@@ -27,15 +27,28 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class RepositoryCopyRun {
   private RepositoryCopyRun() {}
 
+  /**
+   * Writes what the copy needs before its entries. It runs once the copy's log has proved to be a
+   * copy, since another cluster with the same id has a lineage of the same name.
+   */
+  @FunctionalInterface
+  public interface Preparation {
+    void run() throws IOException, InterruptedException;
+  }
+
   public static RepositoryCopyReport copy(
       EntryLog from,
       EntryLog to,
       TakeoverNotices.Rule rule,
       Lineage lineage,
       RepositoryCopySettings settings,
-      DamageListener listener)
+      DamageListener listener,
+      Preparation preparation)
       throws IOException, InterruptedException {
     if (from.lastSeq().isEmpty()) {
+      if (to.lastSeq().isEmpty()) {
+        preparation.run();
+      }
       return new RepositoryCopyReport(0, 0, 0, 0, 0, 0);
     }
     WriterSettings writer = settings.writer();
@@ -49,6 +62,7 @@ public final class RepositoryCopyRun {
       SpanEndCopier slices = new SpanEndCopier(from, to, writer, uploader);
       LogCopy copy = new LogCopy(from, to, rule, ahead, copies, slices, settings, listener);
       copy.begin();
+      preparation.run();
       // Asked only now, so that a span across the copy's end is copied, which compares the two.
       long target = lastToCopy(from);
       if (copy.lastSeq() < target) {

@@ -11,6 +11,7 @@ import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
+import io.lodestone.repository.format.Encryption;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.objects.MissingObjectException;
@@ -282,16 +283,22 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   private static boolean isEncrypted(EntryLog log, RecoverableRange range) throws IOException {
+    return keyOf(log, range).isPresent();
+  }
+
+  /** The key of the newest point in a range; empty if that is not encrypted. */
+  public static Optional<Encryption> keyOf(EntryLog log, RecoverableRange range)
+      throws IOException {
     EntryHeader base = range.base();
-    if (base.encryption().isPresent() || log.header(range.lastSeq()).encryption().isPresent()) {
-      return true;
+    Optional<Encryption> key = log.header(range.lastSeq()).encryption().or(base::encryption);
+    if (key.isPresent() || base.parts().isEmpty()) {
+      return key;
     }
     try {
-      return !base.parts().isEmpty()
-          && log.read(base.parts().get(0)).header().encryption().isPresent();
+      return log.read(base.parts().get(0)).header().encryption();
     } catch (LodestoneException e) {
       Damage unused = Damage.orRethrow(e);
-      return false;
+      return Optional.empty();
     }
   }
 
