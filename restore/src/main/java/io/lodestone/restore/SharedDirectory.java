@@ -131,7 +131,7 @@ final class SharedDirectory implements Closeable {
     boolean hadWal = separateWal.isPresent() && !made.contains(wal());
     Path snap = built(0).resolve("member/snap");
     RootFiles.deleteTree(member().resolve("snap")); // made by an etcd that could not start
-    FileOwners.giveTree(snap, owner);
+    FileOwners.giveTreeOrFail(snap, owner);
     RootFiles.moveDurably(snap, member().resolve("snap"));
     moveIn(builtWal(), wal(), hadWal ? FileOwners.Owner.of(wal()) : owner);
     if (separateWal.isPresent()) {
@@ -148,7 +148,7 @@ final class SharedDirectory implements Closeable {
   private static void moveIn(Path built, Path directory, FileOwners.Owner owner)
       throws IOException {
     for (Path entry : InPlaceDirectory.content(built)) {
-      FileOwners.giveTree(entry, owner);
+      FileOwners.giveTreeOrFail(entry, owner);
       RootFiles.moveDurably(entry, directory.resolve(entry.getFileName()));
     }
   }

@@ -3,15 +3,21 @@ package io.lodestone.cli.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.cli.Cli;
+import io.lodestone.cli.Lodestone;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamOrigin;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,6 +81,25 @@ final class RestoreAsRootTest {
 
     assertThat(restoreMember(data, wal)).doesNotContain("chown");
     assertThat(Files.getOwner(wal)).isEqualTo(Files.getOwner(data));
+  }
+
+  @Test
+  void failsIfRootCannotGiveDataToOwnerOfDirectory() throws Exception {
+    Path data =
+        Files.setAttribute(Files.createDirectory(folder.resolve("data")), "unix:uid", 65534);
+    String restore =
+        "restore --name m1 --initial-cluster m1=http://127.0.0.1:2380 --from-snapshot-file "
+            + folder.resolve("empty.db")
+            + " --data-dir "
+            + data;
+    List<String> command = new ArrayList<>(List.of("setpriv", "--bounding-set=-chown"));
+    command.addAll(JavaProgram.command(Lodestone.class, List.of(), Cli.words(restore)));
+
+    try (ChildProcess process = ChildProcess.start(command, Map.of(), folder.resolve("log"))) {
+      assertThat(process.waitFor(120)).isEqualTo(ExitCodes.FAILED);
+      assertThat(process.output()).contains("the new data cannot be given to");
+    }
+    assertThat(data).isEmptyDirectory();
   }
 
   @Test

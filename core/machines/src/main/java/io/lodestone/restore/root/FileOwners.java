@@ -161,6 +161,20 @@ public final class FileOwners {
   }
 
   /**
+   * Like {@link #giveTree}, for a caller that starts no server on the files. Fails if their user
+   * could not read them.
+   */
+  public static void giveTreeOrFail(Path tree, Owner owner) throws IOException {
+    giveTree(tree, owner);
+    if (!owner.isRoot() && !Files.getOwner(tree, LinkOption.NOFOLLOW_LINKS).equals(owner.user())) {
+      String user = owner.user().getName();
+      throw new LodestoneException(
+          "the new data cannot be given to " + user + ", who owns their directory",
+          "run the command as " + user);
+    }
+  }
+
+  /**
    * Gives away a folder without its content. Another user who can rename folders may have put any
    * neighbour in its place, so the folder must then look like the one that is meant.
    *
