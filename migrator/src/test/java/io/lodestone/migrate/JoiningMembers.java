@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** New members of stock etcd that a start command runs with the settings that it is given. */
 final class JoiningMembers implements AutoCloseable {
@@ -25,6 +26,15 @@ final class JoiningMembers implements AutoCloseable {
 
   static JoiningMembers plain(EtcdRelease release, int count, Path folder) throws IOException {
     return new JoiningMembers(release, count, folder, new String[0]);
+  }
+
+  /** Members that have TLS, but ask no client for a certificate. */
+  static JoiningMembers unguarded(EtcdRelease release, int count, Path folder) throws IOException {
+    String[] serverFiles =
+        Stream.of(SecuredEtcd.flags())
+            .filter(flag -> flag.startsWith("--cert-file") || flag.startsWith("--key-file"))
+            .toArray(String[]::new);
+    return new JoiningMembers(release, count, folder, serverFiles);
   }
 
   private JoiningMembers(EtcdRelease release, int count, Path folder, String[] tlsFlags)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
@@ -93,6 +94,32 @@ final class MemberReplacementTest {
           .containsExactlyInAnyOrder("new1", "new2", "new3");
       assertThat(fresh.memberList()).noneMatch(Member::getIsLearner);
       assertThat(migration.report().writersWaitedMillis()).hasValue(0);
+    }
+  }
+
+  @Test
+  void removesNewMemberThatDemandsNoCertificate() throws Exception {
+    EtcdRelease release = EtcdRelease.of("3.5");
+    try (EtcdCluster source = SecuredEtcd.withoutUsers(release, folder.resolve("old")).start();
+        JoiningMembers joining = JoiningMembers.unguarded(release, 1, folder.resolve("new"));
+        EtcdConnection old = Move.connect(source.endpoints());
+        EtcdConnection fresh = Move.connect(joining.endpoints())) {
+      Migration migration =
+          Migration.builder(
+                  Secured.anonymous(source.endpoints()), Secured.anonymous(joining.endpoints()))
+              .directory(folder.resolve("migration"))
+              .byMembers(joining.specs())
+              .hooks(JoiningMembers.hooks(joining.startCommand()))
+              .timeout(Move.TIMEOUT)
+              .cutoverWhenSteady()
+              .build();
+
+      assertThatThrownBy(migration::run)
+          .isInstanceOf(HarmNotAcceptedException.class)
+          .hasMessageContaining("new1 served anybody");
+
+      assertThat(old.memberList()).hasSize(1);
+      await().atMost(Move.TIMEOUT).until(() -> !fresh.isRunning(fresh.endpoints().get(0)));
     }
   }
 

@@ -19,6 +19,9 @@ public interface MemberProbes {
 
   boolean isRunning(Endpoint member);
 
+  /** Whether a running new member serves clients whom the old ones ask for a certificate. */
+  boolean admitsStrangers(Endpoint member);
+
   /** Compares two members at {@code revision} or later. Empty if a compaction has prevented it. */
   Optional<ComparisonResult> compare(Endpoint leader, Endpoint member, long revision)
       throws IOException, InterruptedException;

@@ -2,6 +2,7 @@ package io.lodestone.migrate.members;
 
 import com.google.common.base.Splitter;
 import io.lodestone.api.FailureText;
+import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
@@ -138,6 +139,11 @@ public final class MemberReplacement implements TransferMethod, Transition {
           endpoint + " is not the new member " + spec.name(),
           "list the new endpoints in the same order as the new members");
     }
+    if (!tracker.consent().covers(Harm.Kind.LOST_AUTHENTICATION)
+        && probes.admitsStrangers(endpoint)) {
+      members.remove(Set.of(id), Staying.MAJORITY); // etcd stops a member that is removed.
+      tracker.consent().require(List.of(openMember(spec)));
+    }
     tracker.enter(Phase.CONSISTENCY_CHECK);
     if (!EtcdVersion.of(status).snapshotsLearners()) {
       members.promote(id); // A learner of etcd 3.4 gives no snapshot.
@@ -147,6 +153,16 @@ public final class MemberReplacement implements TransferMethod, Transition {
         Event.PROVED,
         Map.of("proof", ComparisonResult.Proof.HASH_KV.name(), "member", Long.toHexString(id)));
     members.promote(id);
+  }
+
+  private static Harm openMember(MemberSpec spec) {
+    return new Harm(
+        Harm.Kind.LOST_AUTHENTICATION,
+        "the old members demand a client certificate, but the new member "
+            + spec.name()
+            + " served anybody, so it was removed again",
+        "delete its data, start it with etcd's --client-cert-auth, and resume the migration",
+        MigrationRemedy.RUN);
   }
 
   private boolean isProved(long id) {

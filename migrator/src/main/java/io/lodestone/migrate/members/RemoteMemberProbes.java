@@ -5,6 +5,8 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.compare.ClusterComparison;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.cluster.Strangers;
+import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.run.MigrationContext;
 import java.io.IOException;
 import java.util.List;
@@ -27,6 +29,16 @@ record RemoteMemberProbes(MigrationContext migration) implements MemberProbes {
   @Override
   public boolean isRunning(Endpoint member) {
     return migration.source().isRunning(member);
+  }
+
+  /** Users are replicated to every member, but only its own flags demand a certificate. */
+  @Override
+  public boolean admitsStrangers(Endpoint member) {
+    ClientOptions source = migration.options().source();
+    return Strangers.showsCertificate(source)
+        && !RaftIndexes.issuesTokens(migration.source())
+        && Strangers.gainAccess(
+            source, migration.options().destination().withEndpoints(List.of(member)));
   }
 
   @Override

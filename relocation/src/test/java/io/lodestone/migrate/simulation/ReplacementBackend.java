@@ -91,6 +91,11 @@ record ReplacementBackend(ReplacementWorld world, SimulatedProcess process)
   }
 
   @Override
+  public boolean admitsStrangers(Endpoint member) {
+    return false;
+  }
+
+  @Override
   public Optional<ComparisonResult> compare(Endpoint leader, Endpoint member, long revision)
       throws InterruptedException {
     process.sleep(world.upToSeconds(2));
