@@ -122,7 +122,11 @@ final class CallerTokensTest extends SharedEtcdTestBase {
       }
       TestClient root = proxy.client().login("root");
 
-      proxy.admin.switchCluster(List.of(Endpoint.parse(young.member(0).endpoint())));
+      List<Endpoint> endpoints = List.of(Endpoint.parse(young.member(0).endpoint()));
+      assertFails(() -> proxy.admin.switchCluster(endpoints), "the proxy has no login");
+      root.put("still-here", "");
+
+      proxy.admin.forceSwitch(endpoints);
 
       assertFails(() -> root.put("k", ""), ErrorCode.INVALID_AUTH_TOKEN.text());
       assertThat(root.login("root").put("k", "")).isEqualTo(2);

@@ -127,7 +127,7 @@ public final class ProxyAdminClient implements AutoCloseable {
       case OUT_OF_RANGE ->
           new LodestoneException(
                   said,
-                  "check the new cluster's endpoints; if you force the switch, watches miss changes")
+                  "check the new cluster's endpoints and revision; if you force a switch to a lower one, watches miss changes")
               .remediedBy(ClientRemedy.FORCE_PROXY_SWITCH);
       case ABORTED ->
           new LodestoneException(said, "check the proxy's status, and try again")

@@ -36,7 +36,7 @@ public final class ProxySwitchCommand implements Callable<Ending> {
   @Option(
       names = "--force",
       description =
-          "switch even if the new cluster has a lower revision; watches then miss changes")
+          "switch even if the new cluster has a lower revision, or a login hides that; at a lower one, watches miss changes")
   private boolean force;
 
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();

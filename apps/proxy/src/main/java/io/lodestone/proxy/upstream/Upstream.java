@@ -186,12 +186,19 @@ public final class Upstream {
   }
 
   /**
-   * Fails if the prepared cluster is known to lack revisions of the current one. Watches would skip
-   * as many changes there, without a sign.
+   * Fails if the prepared cluster lacks revisions of the current one, or if a login hides whether
+   * it does. Watches would skip as many changes there, without a sign.
    */
   public void requireNotBehind() {
+    MemberSelector prepared = pending.orElseThrow().cluster();
+    if (prepared.revision().isEmpty() || (cluster.isHealthy() && !readsWithoutLogin())) {
+      throw Status.OUT_OF_RANGE
+          .withDescription(
+              "the proxy has no login, so it cannot tell whether the new cluster has all revisions of the current one")
+          .asRuntimeException();
+    }
     long current = cluster.revision().orElse(0);
-    long next = pending.orElseThrow().cluster().revision().orElse(current);
+    long next = prepared.revision().orElseThrow();
     if (next < current) {
       throw Status.OUT_OF_RANGE
           .withDescription(
