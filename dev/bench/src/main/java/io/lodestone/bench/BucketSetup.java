@@ -48,10 +48,15 @@ final class BucketSetup implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   BucketSetup(Path folder) throws IOException, InterruptedException {
+    this(folder, 1);
+  }
+
+  BucketSetup(Path folder, int members) throws IOException, InterruptedException {
     this.folder = Files.createDirectories(folder);
     settings = folder.resolve("agent.yaml");
     etcd =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd"))
+            .members(members)
             .flags("--quota-backend-bytes=8589934592")
             .start();
     running.register(etcd::close);
@@ -83,7 +88,7 @@ final class BucketSetup implements AutoCloseable {
   }
 
   void init(String repository) throws IOException, InterruptedException {
-    run("init", repository, "--yes", "--endpoints", etcd.endpoints().get(0));
+    run("init", repository, "--yes", "--endpoints", String.join(",", etcd.endpoints()));
     editSettings(
         "(?m)^clusters:",
         "spool-directory: " + folder + "\nlisten: 127.0.0.1:" + metricsPort + "\nclusters:");

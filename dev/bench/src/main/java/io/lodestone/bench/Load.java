@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 
 /** Fills a cluster quickly: transactions of many puts, a bounded number of them in flight. */
 final class Load {
@@ -32,12 +33,23 @@ final class Load {
    */
   void fill(int keys, int valueSize, int keysPerTxn)
       throws ExecutionException, InterruptedException {
+    putAll(IntStream.range(0, keys).toArray(), valueSize, keysPerTxn);
+  }
+
+  /** Overwrites {@code changed} of the first {@code keys} keys, chosen at random. */
+  void change(int changed, int keys, int valueSize, int keysPerTxn)
+      throws ExecutionException, InterruptedException {
+    putAll(random.ints(0, keys).distinct().limit(changed).toArray(), valueSize, keysPerTxn);
+  }
+
+  private void putAll(int[] keys, int valueSize, int keysPerTxn)
+      throws ExecutionException, InterruptedException {
     int inFlight = Math.min(CALLS_IN_FLIGHT, PUTS_IN_FLIGHT / keysPerTxn);
     Deque<ListenableFuture<TxnResponse>> pending = new ArrayDeque<>();
-    for (int key = 0; key < keys; key += keysPerTxn) {
+    for (int key = 0; key < keys.length; key += keysPerTxn) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
-      for (int i = key; i < Math.min(keys, key + keysPerTxn); i++) {
-        txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(i, valueSize)));
+      for (int i = key; i < Math.min(keys.length, key + keysPerTxn); i++) {
+        txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(keys[i], valueSize)));
       }
       if (pending.size() == inFlight) {
         pending.removeFirst().get();

@@ -33,7 +33,7 @@ record PeerComparison(
         .orElseThrow();
   }
 
-  private static String spread(List<MeasuredProcess> runs) {
+  static String spread(List<MeasuredProcess> runs) {
     double least = runs.stream().mapToDouble(MeasuredProcess::seconds).min().orElseThrow();
     double most = runs.stream().mapToDouble(MeasuredProcess::seconds).max().orElseThrow();
     return String.format(Locale.ROOT, "%.2f s (%.2f to %.2f)", median(runs), least, most);
@@ -54,7 +54,7 @@ record PeerComparison(
         verdict());
   }
 
-  private String verdict() {
+  String verdict() {
     if (goal == 0) {
       return "";
     }

@@ -1,87 +1,149 @@
 package io.lodestone.bench;
 
 import com.google.common.base.Preconditions;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.ProgramFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Measures an encrypted backup into a new folder of a bucket, and its restore into a data
- * directory. The peer is the script that Lodestone replaces: {@code etcdctl snapshot save} and
- * restic, then restic and {@code etcdutl snapshot restore}. Arguments: a new folder, and the keys
- * of 1 KiB.
+ * Measures encrypted backups from cron into a bucket, and their restore into a data directory. The
+ * peer is the script that Lodestone replaces: {@code etcdctl snapshot save} and restic, then restic
+ * and {@code etcdutl snapshot restore}. Each round has a new cluster and a new bucket. Arguments: a
+ * new folder, the members, the rounds, and for each size its number of keys of 1 KiB.
  */
 @NullMarked
 public final class ResticBench {
-  private static final int ROUNDS = 3;
+  private static final List<Integer> DEFAULT_KEYS = List.of(40_000, 300_000);
+  private static final int VALUE_BYTES = 1_024;
+  private static final int KEYS_PER_TXN = 128;
 
-  /** The goals are higher from this size on, where the start of Java no longer matters. */
-  private static final int MANY_KEYS = 500_000;
+  /** The goals are higher from this size on, where the start of Java matters less. */
+  private static final int MANY_KEYS = 200_000;
 
-  private final BucketSetup setup;
+  private enum Work {
+    FIRST_BACKUP("first backup", 0.6, 1),
+    FIRST_RESTORE("its restore", 0, 0),
+    FEW_CHANGED("next backup, after 1 % of the keys changed", 1, 2.5),
+    ALL_CHANGED("next backup, after all keys changed", 0.7, 1),
+    LAST_RESTORE("restore after that", 1, 2);
+
+    final String text;
+    final double smallGoal;
+    final double largeGoal;
+
+    Work(String text, double smallGoal, double largeGoal) {
+      this.text = text;
+      this.smallGoal = smallGoal;
+      this.largeGoal = largeGoal;
+    }
+  }
+
+  /** A command, with the processor seconds that it and the servers took meanwhile. */
+  private record Run(MeasuredProcess process, double ownSeconds, double serverSeconds) {}
+
   private final Path restic;
-  private final Path restored;
-  private final List<MeasuredProcess> ourBackups = new ArrayList<>();
-  private final List<MeasuredProcess> theirBackups = new ArrayList<>();
-  private final List<MeasuredProcess> ourRestores = new ArrayList<>();
-  private final List<MeasuredProcess> theirRestores = new ArrayList<>();
+  private final int keys;
+  private final ListMultimap<Work, Run> ours = ArrayListMultimap.create();
+  private final ListMultimap<Work, Run> theirs = ArrayListMultimap.create();
+  private long databaseBytes;
 
-  private ResticBench(BucketSetup setup, Path restic) {
-    this.setup = setup;
+  private ResticBench(Path restic, int keys) {
     this.restic = restic;
-    this.restored = setup.folder.resolve("restored");
+    this.keys = keys;
   }
 
   public static void main(String[] arguments) throws Exception {
     Path restic =
         ProgramFolders.find("restic", "bin", "restic")
             .orElseThrow(() -> new IOException("install restic, for example from conda-forge"));
-    int keys = Integer.parseInt(arguments[1]);
-    try (BucketSetup setup = new BucketSetup(Path.of(arguments[0]).toAbsolutePath())) {
-      // A drill of the large database would only take time.
-      setup.init(setup.address("round-0", setup.bucket.endpoint()));
-      setup.editSettings("create-repository: false", "create-repository: true");
-      new Load(setup.etcd.channel(0)).fill(keys, 1_024, 128);
-      ResticBench bench = new ResticBench(setup, restic);
-      for (int round = 1; round <= ROUNDS; round++) {
-        setup.editSettings("round-\\d+", "round-" + round);
-        bench.measureRound("restic-" + round);
+    int members = Integer.parseInt(arguments[1]);
+    int rounds = Integer.parseInt(arguments[2]);
+    List<Integer> sizes = Arrays.stream(arguments).skip(3).map(Integer::valueOf).toList();
+    System.out.println(
+        "| work | database | Lodestone | peer | ratio | goal met | Lodestone's MiB"
+            + " | CPU s: Lodestone + servers | CPU s: peer + servers |");
+    for (int keys : sizes.isEmpty() ? DEFAULT_KEYS : sizes) {
+      ResticBench bench = new ResticBench(restic, keys);
+      for (int round = 1; round <= rounds; round++) {
+        Path folder = Path.of(arguments[0], keys + "-" + round).toAbsolutePath();
+        try (BucketSetup setup = new BucketSetup(folder, members)) {
+          bench.measureRound(setup);
+        }
+        Bench.delete(folder);
       }
-      bench.print(keys >= MANY_KEYS);
+      Arrays.stream(Work.values()).map(bench::row).forEach(System.out::println);
     }
   }
 
-  private void measureRound(String resticFolder) throws Exception {
-    ourBackups.add(setup.run("backup", "snapshot"));
-    // Like our keyset, restic's key is made once, so that is not timed.
-    MeasuredProcess unused = script(resticFolder, "\"$RESTIC\" init");
-    theirBackups.add(
-        script(resticFolder, "\"$ETCDCTL\" snapshot save s.db; \"$RESTIC\" backup s.db; rm s.db"));
-    ourRestores.add(setup.run("restore", "--data-dir", restored.toString()));
-    deleteRestored(restored.resolve("m1"));
-    theirRestores.add(
-        script(
-            resticFolder,
-            "\"$RESTIC\" restore latest --target .;"
-                + " \"$ETCDUTL\" snapshot restore s.db --data-dir restored; rm s.db"));
-    deleteRestored(restored);
+  private void measureRound(BucketSetup setup) throws Exception {
+    // Both keys are made once, so that is not timed. Our init also backs up the empty cluster.
+    setup.init(setup.address("empty-cluster", setup.bucket.endpoint()));
+    setup.editSettings("empty-cluster", "lodestone");
+    setup.editSettings("create-repository: false", "create-repository: true");
+    MeasuredProcess unused = script(setup, "\"$RESTIC\" init");
+
+    Load load = new Load(setup.etcd.channel(0));
+    load.fill(keys, VALUE_BYTES, KEYS_PER_TXN);
+    backUp(setup, Work.FIRST_BACKUP);
+    restore(setup, Work.FIRST_RESTORE);
+    load.change(keys / 100, keys, VALUE_BYTES, KEYS_PER_TXN);
+    backUp(setup, Work.FEW_CHANGED);
+    load.fill(keys, VALUE_BYTES, KEYS_PER_TXN);
+    backUp(setup, Work.ALL_CHANGED);
+    restore(setup, Work.LAST_RESTORE);
   }
 
-  private void deleteRestored(Path dataDirectory) throws IOException {
-    Preconditions.checkState(Files.size(dataDirectory.resolve("member/snap/db")) > 0);
+  private void backUp(BucketSetup setup, Work work) throws Exception {
+    setup.etcd.awaitReady();
+    ours.put(work, measure(() -> setup.run("backup", "run", "--until-caught-up")));
+    theirs.put(
+        work,
+        measure(
+            () ->
+                script(
+                    setup, "\"$ETCDCTL\" snapshot save s.db; \"$RESTIC\" backup s.db; rm s.db")));
+  }
+
+  private void restore(BucketSetup setup, Work work) throws Exception {
+    Path restored = setup.folder.resolve("restored");
+    Path database = restored.resolve("member/snap/db");
+    // Like the peer, it restores one member.
+    ours.put(
+        work,
+        measure(() -> setup.run("restore", "--data-dir", restored.toString(), "--name", "m1")));
+    Preconditions.checkState(Files.size(database) > (long) keys * VALUE_BYTES);
+    Bench.delete(restored);
+    theirs.put(
+        work,
+        measure(
+            () ->
+                script(
+                    setup,
+                    "\"$RESTIC\" restore latest --target .;"
+                        + " \"$ETCDUTL\" snapshot restore s.db --data-dir restored; rm s.db")));
+    if (work == Work.FIRST_RESTORE) {
+      databaseBytes = Files.size(database);
+    }
     Bench.delete(restored);
   }
 
-  private MeasuredProcess script(String resticFolder, String script)
+  private MeasuredProcess script(BucketSetup setup, String script)
       throws IOException, InterruptedException {
     EtcdRelease release = EtcdRelease.of("3.5");
-    String repository = setup.bucket.endpoint() + "/" + setup.bucket.bucket() + "/" + resticFolder;
+    String repository = setup.bucket.endpoint() + "/" + setup.bucket.bucket() + "/restic";
     return MeasuredProcess.of(
         setup.folder,
         Map.of(
@@ -98,15 +160,60 @@ public final class ResticBench {
         List.of("bash", "-ec", "cd \"$FOLDER\"; " + script));
   }
 
-  private void print(boolean large) {
-    System.out.println("| work | Lodestone | peer | ratio | Lodestone's memory | goal met |");
-    System.out.println(
+  private static Run measure(Callable<MeasuredProcess> command) throws Exception {
+    double ended = secondsOfEndedChildren();
+    double running = secondsOfRunningChildren();
+    MeasuredProcess process = command.call();
+    return new Run(process, secondsOfEndedChildren() - ended, secondsOfRunningChildren() - running);
+  }
+
+  /** The fields cutime and cstime of proc_pid_stat(5), which count hundredths of a second. */
+  private static double secondsOfEndedChildren() throws IOException {
+    List<String> fields =
+        Splitter.on(' ').splitToList(Files.readString(Path.of("/proc/self/stat")));
+    return (Long.parseLong(fields.get(15)) + Long.parseLong(fields.get(16))) / 100.0;
+  }
+
+  private static double secondsOfRunningChildren() {
+    return ProcessHandle.current()
+            .descendants()
+            .flatMap(server -> server.info().totalCpuDuration().stream())
+            .mapToLong(Duration::toMillis)
+            .sum()
+        / 1000.0;
+  }
+
+  private String row(Work work) {
+    PeerComparison times =
         new PeerComparison(
-                "encrypted backup", "etcdctl and restic", ourBackups, theirBackups, large ? 1.5 : 1)
-            .row());
-    System.out.println(
-        new PeerComparison(
-                "restore", "restic and etcdutl", ourRestores, theirRestores, large ? 2 : 1.2)
-            .row());
+            work.text,
+            "restic",
+            ours.get(work).stream().map(Run::process).toList(),
+            theirs.get(work).stream().map(Run::process).toList(),
+            keys >= MANY_KEYS ? work.largeGoal : work.smallGoal);
+    return String.format(
+        Locale.ROOT,
+        "| %s | %d MiB | %s | %s | %.2f | %s | %d | %s | %s |",
+        work.text,
+        databaseBytes >> 20,
+        PeerComparison.spread(times.ours()),
+        PeerComparison.spread(times.theirs()),
+        times.ratio(),
+        times.verdict(),
+        times.ours().stream().mapToLong(MeasuredProcess::peakBytes).max().orElseThrow() >> 20,
+        processorSeconds(ours.get(work)),
+        processorSeconds(theirs.get(work)));
+  }
+
+  private static String processorSeconds(List<Run> runs) {
+    return String.format(
+        Locale.ROOT,
+        "%.1f + %.1f",
+        median(runs, Run::ownSeconds),
+        median(runs, Run::serverSeconds));
+  }
+
+  private static double median(List<Run> runs, ToDoubleFunction<Run> figure) {
+    return runs.stream().mapToDouble(figure).sorted().toArray()[runs.size() / 2];
   }
 }
