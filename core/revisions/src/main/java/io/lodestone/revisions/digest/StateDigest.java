@@ -15,6 +15,9 @@ import io.lodestone.revisions.StreamItem.RoleState;
 import io.lodestone.revisions.StreamItem.UserState;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -66,8 +69,14 @@ public final class StateDigest {
     return hasher.hash().toString();
   }
 
+  /** Two checksums in hardware give 64 bits, in a fraction of the time that Murmur3 would take. */
   private void put(ByteString bytes) {
-    hasher.putInt(bytes.size()).putBytes(bytes.asReadOnlyByteBuffer());
+    byte[] copy = bytes.toByteArray();
+    Checksum castagnoli = new CRC32C();
+    Checksum ieee = new CRC32();
+    castagnoli.update(copy);
+    ieee.update(copy);
+    hasher.putInt(copy.length).putLong(castagnoli.getValue() << Integer.SIZE | ieee.getValue());
   }
 
   private static Map<ByteString, ByteString> byName() {

@@ -1,6 +1,5 @@
 package io.lodestone.revisions.spill;
 
-import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
@@ -35,8 +34,9 @@ public final class LastRowOfEachKey implements AutoCloseable {
   private static final int RUN_ROWS = 1 << 18;
   private static final int GROWTH = 16;
 
-  private final HashFunction high;
-  private final HashFunction low;
+  /** Keeps chosen keys from crowding into one share. */
+  private final long salt = new SecureRandom().nextLong();
+
   private final Path directory;
   private final int runRows;
   private long[] rows = new long[0];
@@ -54,9 +54,6 @@ public final class LastRowOfEachKey implements AutoCloseable {
   }
 
   LastRowOfEachKey(Path directory, int runRows) {
-    SecureRandom random = new SecureRandom();
-    this.high = Hashing.sipHash24(random.nextLong(), random.nextLong());
-    this.low = Hashing.sipHash24(random.nextLong(), random.nextLong());
     this.directory = directory;
     this.runRows = runRows;
   }
@@ -75,13 +72,16 @@ public final class LastRowOfEachKey implements AutoCloseable {
     if (at == rows.length) {
       rows = Arrays.copyOf(rows, WORDS * Math.min(runRows, GROWTH * inMemory));
     }
-    rows[at] = hash(high, key);
-    rows[at + 1] = hash(low, key);
+    ByteBuffer hash = hash(key);
+    rows[at] = hash.getLong();
+    rows[at + 1] = hash.getLong();
     rows[at + 2] = (long) count++ << 1 | (live ? 1 : 0);
   }
 
-  private static long hash(HashFunction function, ByteString key) {
-    return function.hashBytes(key.asReadOnlyByteBuffer()).asLong();
+  /** Processors have instructions for SHA-256, which makes it faster than SipHash in Java. */
+  private ByteBuffer hash(ByteString key) {
+    return ByteBuffer.wrap(
+        Hashing.sha256().newHasher().putLong(salt).putBytes(key.toByteArray()).hash().asBytes());
   }
 
   private static int share(long high) {
