@@ -171,6 +171,8 @@ public final class ClassArchiveTraining {
     Path settings = writeSettings(folder, endpoint);
     String[] backup = {"--config", settings.toString()};
     runOn(backup, "backup", "snapshot");
+    put(endpoint, KEY, 1, LARGE_VALUE_BYTES);
+    runOn(backup, "backup", "run", "--until-caught-up");
     runOn(backup, "backup", "get", KEY);
     runOn(backup, "backup", "describe");
     runOn(backup, "restore", "--data-dir", folder.resolve("restored").toString());
