@@ -36,7 +36,7 @@ record AgentSetup(
    *
    * @param prefix of all keys that {@code changes} describes; empty for a complete cluster
    * @param snapshots takes bases while the log continues; empty if they interrupt the log
-   * @param overlapped stores the only snapshot of a run while that is downloading
+   * @param overlapped stores the first snapshot of a one-shot run while that is downloading
    * @param ofMembers reads only some members; empty if diverged ones cannot be avoided
    * @param ignoredLease left out of all these
    */
@@ -53,7 +53,7 @@ record AgentSetup(
   interface SnapshotOpener {
     RevisionStream open(
         EtcdConnection members, Reason reason, RepositoryWriter writer, BackupProgress progress)
-        throws IOException;
+        throws IOException, InterruptedException;
   }
 
   /**

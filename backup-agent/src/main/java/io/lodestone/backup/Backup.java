@@ -16,6 +16,7 @@ import io.lodestone.backup.files.InstallationRecorder;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSnapshotSource;
 import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.KineSource;
@@ -627,7 +628,15 @@ public final class Backup implements Operation<Plan, BackupReport> {
   private AgentSetup.Source sources(EtcdConnection cluster) {
     AgentSetup.SnapshotOpener overlapped =
         (members, reason, writer, progress) ->
-            new OverlappedSnapshot(members, follow, clock, reason, writer, progress);
+            new OverlappedSnapshot(
+                (decoder, options) ->
+                    stopCondition == StopCondition.BASE
+                        ? new ClusterSnapshotSource(members, decoder, options, clock)
+                        : new EtcdClusterSource(members, decoder, options, clock),
+                follow,
+                reason,
+                writer,
+                progress);
     return new AgentSetup.Source(
         cluster,
         prefix,
@@ -635,7 +644,7 @@ public final class Backup implements Operation<Plan, BackupReport> {
         stopCondition == StopCondition.FOLLOW
             ? Optional.of(withoutIgnoredLease(snapshots(cluster)))
             : Optional.empty(),
-        stopCondition == StopCondition.BASE && prefix.isEmpty() && ignoredLease.isEmpty()
+        stopCondition != StopCondition.FOLLOW && prefix.isEmpty() && ignoredLease.isEmpty()
             ? Optional.of(overlapped)
             : Optional.empty(),
         Optional.of(this::filteredSource),

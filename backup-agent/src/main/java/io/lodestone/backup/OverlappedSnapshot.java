@@ -3,9 +3,8 @@ package io.lodestone.backup;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
-import io.lodestone.client.ClusterSnapshotSource;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.client.SnapshotDecoder;
 import io.lodestone.client.SnapshotProgress;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
@@ -20,9 +19,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,20 +49,21 @@ final class OverlappedSnapshot implements RevisionStream {
   private long earlyRows;
   private long earlyBytes;
 
+  /**
+   * @param source makes a source that downloads its snapshots with these options, and reads them
+   *     with this decoder
+   */
   OverlappedSnapshot(
-      EtcdConnection cluster,
+      BiFunction<SnapshotDecoder, FollowOptions, RevisionSource> source,
       FollowOptions options,
-      Clock clock,
       Reason reason,
       RepositoryWriter writer,
       BackupProgress counted)
-      throws IOException {
+      throws IOException, InterruptedException {
     this.writer = writer;
     this.counted = counted;
     this.arrivals = new Arrivals(options.progress());
-    this.stream =
-        new ClusterSnapshotSource(cluster, this::remainder, options.withProgress(arrivals), clock)
-            .openAtBase(reason);
+    this.stream = source.apply(this::remainder, options.withProgress(arrivals)).openAtBase(reason);
   }
 
   @Override
@@ -84,6 +84,9 @@ final class OverlappedSnapshot implements RevisionStream {
 
   /** What the writer still lacks of the complete file. */
   private RevisionSource remainder(Path file) throws IOException {
+    if (!downloading) {
+      return new SnapshotFileSource(file); // A stream that follows the cluster needs another base.
+    }
     downloading = false;
     Optional<SnapshotFileSource> rest = arrivals.rest(file);
     if (rest.isEmpty()) {
@@ -91,6 +94,11 @@ final class OverlappedSnapshot implements RevisionStream {
       counted.discarded(earlyRows, earlyBytes);
     }
     return rest.orElseGet(() -> new SnapshotFileSource(file));
+  }
+
+  @Override
+  public long waitingBytes() {
+    return stream.waitingBytes();
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,16 @@ final class OverlappedSnapshotTest {
   @ParameterizedTest
   @EnumSource
   void storesExactBase(Snapshot kind) throws Exception {
+    assertExactBase(kind, Backup::snapshot);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void storesExactBaseWhenCatchingUp(Snapshot kind) throws Exception {
+    assertExactBase(kind, Backup::untilCaughtUp);
+  }
+
+  private void assertExactBase(Snapshot kind, UnaryOperator<Backup> goal) throws Exception {
     try (EtcdCluster etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
         FlakyTcpProxy line = FlakyTcpProxy.to(etcd.endpoints().get(0));
         EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(line.endpoint()));
@@ -69,8 +80,7 @@ final class OverlappedSnapshotTest {
       Repository repository = Repository.openOrCreate(store);
 
       BackupReport report =
-          Backup.of(cluster, repository)
-              .snapshot()
+          goal.apply(Backup.of(cluster, repository))
               .writing(
                   new WriterSettings(
                       256 << 10, 64 << 10, 1, 1, Duration.ofSeconds(5), Clock.systemUTC()))
