@@ -128,7 +128,7 @@ final class MemberGuard implements AutoCloseable {
       thread.execute(
           () -> {
             queued.set(false);
-            compareUntilClosed(ScanPace.BACKGROUND);
+            compareUntilClosed(ScanPace.BACKGROUND, Optional.empty());
             // A member that is restarted or replaced fails a scan, which is no reason to warn yet.
             if (scans.canStillFinish()) {
               Future<?> unused =
@@ -138,18 +138,26 @@ final class MemberGuard implements AutoCloseable {
     }
   }
 
-  /** Records and starts the scan that {@link #compareIfQuick} has put off, if any. */
-  void startScan() {
+  /**
+   * Records and starts the scan that {@link #compareIfQuick} has put off, if any. A {@link
+   * OneShotComparison} may replace it.
+   *
+   * @param firstBackup whether the lineage has no base yet
+   */
+  void startScan(boolean firstBackup) {
     if (scanDue) {
       scanTimeLimit.ifPresent(scans::begin);
     }
-    thread.execute(this::scanIfDue);
+    OneShotComparison shortcut =
+        new OneShotComparison(repository.source(lineage).notes(), firstBackup, clock);
+    // A member that was excluded for its index must not come back for its database's hash.
+    thread.execute(() -> scanIfDue(Optional.of(shortcut).filter(any -> !hasFindings())));
   }
 
   /** Waits for that scan unless the agent is stopped. Runs it if it has failed or not begun. */
   void finishScan(BooleanSupplier isStopped) throws InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
-    Future<?> scan = thread.submit(this::scanIfDue);
+    Future<?> scan = thread.submit(() -> scanIfDue(Optional.empty()));
     thread.execute(done::countDown);
     while (!done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       if (isStopped.getAsBoolean()) {
@@ -172,27 +180,28 @@ final class MemberGuard implements AutoCloseable {
     }
   }
 
-  private void scanIfDue() {
+  private void scanIfDue(Optional<OneShotComparison> shortcut) {
     if (scanDue) {
-      compareUntilClosed(ScanPace.FULL_SPEED);
+      compareUntilClosed(ScanPace.FULL_SPEED, shortcut);
     }
   }
 
   /** Compares the members on this thread if HashKV can, and forgets those that were removed. */
   void compareIfQuick() throws InterruptedException {
-    compare(Optional.empty());
+    compare(Optional.empty(), Optional.empty());
   }
 
-  private void compareUntilClosed(ScanPace pace) {
+  private void compareUntilClosed(ScanPace pace, Optional<OneShotComparison> shortcut) {
     try {
-      compare(Optional.of(pace));
+      compare(Optional.of(pace), shortcut);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** A failure is logged, since it must not stop a backup. */
-  private void compare(Optional<ScanPace> scan) throws InterruptedException {
+  private void compare(Optional<ScanPace> scan, Optional<OneShotComparison> shortcut)
+      throws InterruptedException {
     if (policy.flatMap(SourceHashPolicy::interval).isEmpty()) {
       scans.clear();
     }
@@ -213,7 +222,12 @@ final class MemberGuard implements AutoCloseable {
         warnOfUnreachable(survey);
         scanTimeLimit.ifPresent(scans::begin);
       }
-      MemberVote vote = MemberVote.take(cluster, survey, policy.get(), findings, scan);
+      OneShotComparison.Scan usual =
+          () -> MemberVote.take(cluster, survey, policy.get(), findings, scan);
+      MemberVote vote =
+          shortcut.isPresent() && scanTimeLimit.isPresent()
+              ? shortcut.get().vote(cluster, survey, usual)
+              : usual.run();
       synchronized (lock) {
         if (compared.equals(lineage)) {
           update(known -> vote.applyTo(known, baseSeq, clock.instant()));

@@ -5,6 +5,7 @@ import io.lodestone.backup.MemberSurvey.Voter;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ComparisonResult;
+import io.lodestone.compare.DatabaseHashes;
 import io.lodestone.compare.MemberComparison;
 import io.lodestone.compare.MemberScan;
 import io.lodestone.compare.ScanPace;
@@ -68,6 +69,19 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
         members.stream().filter(one -> vote.hasMajority() || !known.excludes(one.id())).toList());
   }
 
+  /** Empty unless the hashes of their databases prove all members equal that have a leader. */
+  static Optional<MemberVote> ofEqualDatabases(EtcdConnection cluster, MemberSurvey survey)
+      throws IOException, InterruptedException {
+    List<Endpoint> all = survey.withLeader().stream().map(Voter::endpoint).toList();
+    Method method =
+        members ->
+            DatabaseHashes.agreedRevision(members).stream()
+                .mapToObj(revision -> new MemberScan.Outcome(all, revision))
+                .findAny();
+    return Optional.of(compare(cluster, method, survey.ids(), survey.withLeader()))
+        .filter(vote -> !vote.agreeing.isEmpty());
+  }
+
   private static MemberVote compare(
       EtcdConnection cluster, Method method, Set<Long> voters, List<Voter> members)
       throws IOException, InterruptedException {
@@ -118,6 +132,10 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
         .map(Long::toHexString)
         .sorted()
         .toList();
+  }
+
+  boolean isUnanimous() {
+    return agreeing.size() == voters.size();
   }
 
   private boolean hasMajority() {

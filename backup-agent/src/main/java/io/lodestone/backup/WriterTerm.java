@@ -237,6 +237,10 @@ final class WriterTerm implements AutoCloseable {
       firstBase.ifPresent(reason -> bases.yieldToStream());
       long compacted = firstBase.isEmpty() ? compactRevision(start.members()) : -1;
       long target = target(start.members());
+      if (stopCondition != StopCondition.FOLLOW) {
+        // It begins only now, so that it covers every revision up to the target.
+        guard.startScan(writer.end().isEmpty());
+      }
       try (RevisionStream stream =
           firstBase.isPresent()
               ? replaceBacklog(
@@ -297,14 +301,9 @@ final class WriterTerm implements AutoCloseable {
     guard.compareIfQuick();
     EtcdConnection trusted = guard.connectForStream();
     Start start = new Start(trusted, firstBase(trusted));
-    if (follows) {
-      if (start.base().isEmpty()) {
-        guard.compareSoon(); // Otherwise the end of the base starts it.
-      }
-      return start;
+    if (follows && start.base().isEmpty()) {
+      guard.compareSoon(); // Otherwise the end of the base starts it.
     }
-
-    guard.startScan();
     return start;
   }
 

@@ -94,7 +94,7 @@ final class UnfinishedScanTest {
       etcd.etcdctl("user", "add", "root:secret");
       etcd.etcdctl("user", "grant-role", "root", "root");
       etcd.etcdctl("auth", "enable");
-      guard.startScan();
+      guard.startScan(/* firstBackup= */ false);
       guard.finishScan(() -> false);
       assertThat(findings(NOW)).isEmpty();
       assertThatThrownBy(guard::requireScanned).hasMessageContaining("comparison of the members");
@@ -198,7 +198,7 @@ final class UnfinishedScanTest {
     MemberGuard guard = guard(clock);
     guard.compareIfQuick();
     guard.close();
-    guard.startScan();
+    guard.startScan(/* firstBackup= */ false);
   }
 
   private MemberGuard guard(Clock clock) throws IOException {
