@@ -16,15 +16,24 @@ final class RestoreSteps {
   static void restore(Site site) throws Exception {
     Aim aim = Aim.draw(site);
     long revision = site.anyRevisionIn(aim.backup());
-    List<Cluster> sources = site.clustersIn(aim.backup());
-    try (Server restored =
-        site.newServer((sources.isEmpty() ? site.clusters() : sources).get(0).server().guard())) {
+    try (Server restored = site.newServer(sourceOf(site, aim).server().guard())) {
       if (aim.type(site, "restore --at " + revision + " " + placeOf(restored)).succeeded()) {
         restored.start();
         site.assertBackedUp(restored.client().read(0).keys(), aim.backup(), revision);
         restored.assertGuarded();
       }
     }
+  }
+
+  /** The cluster whose login the restored data will have. A repository can hold both. */
+  private static Cluster sourceOf(Site site, Aim aim) throws Exception {
+    List<Cluster> sources = site.clustersIn(aim.backup());
+    if (sources.size() < 2) {
+      return (sources.isEmpty() ? site.clusters() : sources).get(0);
+    }
+    return aim.describe(site)
+        .map(selected -> site.ownerOf(selected.path("lineage").asText()))
+        .orElse(sources.get(0));
   }
 
   /** Replaces a cluster by the newest point of its own backup, under a new id. */
