@@ -7,8 +7,10 @@ import io.lodestone.backup.setup.PresentEndpoints;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.members.MemberReplacementChecks;
 import io.lodestone.migrate.plan.MigrationDefaults;
 import io.lodestone.migrate.plan.RoundTrip;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.relocation.host.Addresses;
 import io.lodestone.relocation.host.ClusterRef;
 import io.lodestone.relocation.host.Host;
@@ -16,6 +18,7 @@ import io.lodestone.relocation.host.OldMachine;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.docker.Podman;
+import io.lodestone.restore.machine.ssh.UnreachableHostsException;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.net.URI;
@@ -175,7 +178,15 @@ public final class LayoutFinder {
     List<String> found = new ArrayList<>(ofMembers);
     Set<String> known = new HashSet<>();
     for (String host : ofMembers) {
-      known.addAll(hosts.ask(host, Host::addresses));
+      try {
+        known.addAll(hosts.ask(host, Host::addresses));
+      } catch (UnreachableHostsException e) {
+        throw new LodestoneException(
+                String.valueOf(e.getMessage()),
+                e.hint() + ". " + MemberReplacementChecks.LOST_MEMBER,
+                e)
+            .remediedBy(MigrationRemedy.REMOVE_LOST_MEMBER);
+      }
     }
     for (String address : hosts.apiServerAddresses(source)) {
       if (Addresses.isLocal(address) || !Collections.disjoint(known, Addresses.of(address))) {

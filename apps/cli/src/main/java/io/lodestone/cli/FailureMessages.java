@@ -8,6 +8,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.cli.hint.AcceptingCommand;
 import io.lodestone.cli.hint.CandidateCommands;
+import io.lodestone.cli.hint.FileHints;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.NoEncryptionOption;
 import io.lodestone.cli.process.ExitCodes;
@@ -65,7 +66,7 @@ final class FailureMessages implements IExecutionExceptionHandler {
     }
     if (failure instanceof IOException || failure instanceof UncheckedIOException) {
       err.println("error: " + withCauses(failure));
-      err.println("hint:  check the path, its permissions and the free space, then try again");
+      err.println("hint:  " + FileHints.of(failure, command.getCommandSpec()));
       return ExitCodes.FAILED;
     }
     throw failure;

@@ -2,6 +2,7 @@ package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -38,6 +39,7 @@ final class FailureMessagesTest {
     etcd.etcdctl("snapshot", "save", folder.resolve("snapshot.db").toString());
     etcd.etcdctl("user", "add", "root:secret");
     etcd.etcdctl("user", "grant-role", "root", "root");
+    etcd.etcdctl("user", "add", "guest:secret");
     etcd.etcdctl("auth", "enable");
   }
 
@@ -57,12 +59,14 @@ final class FailureMessagesTest {
   }
 
   /** Runs the program with a resolver that knows only this machine, and asks no name server. */
-  private static String outputOfOwnProcess(Map<String, String> variables, String line)
-      throws Exception {
+  private static String outputOfOwnProcess(
+      Map<String, String> variables, String line, String... javaOptions) throws Exception {
     Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
     List<String> command =
         JavaProgram.command(
-            Lodestone.class, List.of("-Djdk.net.hosts.file=" + hosts), Cli.words(line));
+            Lodestone.class,
+            Lists.asList("-Djdk.net.hosts.file=" + hosts, javaOptions),
+            Cli.words(line));
     try (ChildProcess program =
         ChildProcess.start(command, variables, Files.createTempFile(folder, "run", ".log"))) {
       assertThat(program.waitFor(60)).isEqualTo(1);
@@ -138,5 +142,35 @@ final class FailureMessagesTest {
           outputOfOwnProcess(keys, "backup list --repository " + bucket),
           "The specified bucket does not exist");
     }
+  }
+
+  private static String backUpAs(String user, String repository) {
+    return "backup snapshot --no-encryption --password secret --user %s --endpoints %s --repository %s"
+        .formatted(user, endpoint, folder.resolve(repository));
+  }
+
+  @Test
+  void namesLoginOptionsIfPermissionIsDenied() {
+    assertThat(errorOf(backUpAs("guest", "denied")))
+        .contains("permission denied", "common name", "(--user and --password-file)");
+  }
+
+  /** Not even root can create files in /sys. */
+  @Test
+  void namesSpoolOptionIfTemporaryDirectoryIsNotWritable() throws Exception {
+    assertThat(
+            outputOfOwnProcess(
+                Map.of(),
+                backUpAs("root", "no-tmp"),
+                "-Djava.io.tmpdir=/sys",
+                "-Dlodestone.native=" + folder.resolve("native")))
+        .containsPattern("hint: .*writable /sys .*\\(--spool-dir\\)");
+  }
+
+  @Test
+  void namesOptionOfPathThatIsNotWritable() {
+    assertThat(errorOf(backUpAs("root", "bad-spool") + " --spool-dir /sys/spool"))
+        .containsPattern("hint: .*\\(--spool-dir\\)")
+        .doesNotContain("temporary files");
   }
 }

@@ -164,7 +164,7 @@ final class NamedClusterCommandsTest {
         settings(),
         "  test: {repository: " + folder.resolve("none") + "}\n",
         StandardOpenOption.APPEND);
-    assertThat(run("backup get /greeting").err()).contains("several clusters", "prod, test");
+    assertThat(run("backup get /greeting").err()).contains("several clusters", "prod, test (--cluster)");
     assertThat(run("backup list --cluster prd").err()).contains("has no cluster prd");
     Cli.Outcome status = run("status");
     assertThat(status.exitCode()).isEqualTo(ExitCodes.DAMAGE);

@@ -1,5 +1,7 @@
 package io.lodestone.backup.daemon;
 
+import io.lodestone.api.FailureText;
+import io.lodestone.api.FileFailures;
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -21,8 +23,8 @@ final class FailureLogging {
     }
     if (failure instanceof IOException) {
       return log.atWarn()
-          .addKeyValue("reason", failure)
-          .addKeyValue("hint", "check the path, its permissions and the free space");
+          .addKeyValue("reason", FailureText.of(failure))
+          .addKeyValue("hint", FileFailures.hint(failure));
     }
     return log.atError().setCause(failure);
   }

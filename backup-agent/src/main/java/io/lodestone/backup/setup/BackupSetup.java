@@ -1,5 +1,6 @@
 package io.lodestone.backup.setup;
 
+import io.lodestone.repository.objects.ProbeObjects;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -424,6 +425,9 @@ public final class BackupSetup {
       Repository opened = Repository.openOrCreate(store);
       Optional<BucketReport> bucket = opened.checkBucket();
       bucket.ifPresent(BucketReport::requireSafe);
+      if (bucket.isPresent()) {
+        new ProbeObjects().requireLargeUpload(store);
+      }
       boolean used = !opened.lineages().isEmpty();
       if (!used && ObjectStores.isRemote(repository)) {
         opened.upgradeFormat();

@@ -1,6 +1,7 @@
 package io.lodestone.backup.setup;
 
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClientRemedy;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.restore.machine.Installation;
@@ -49,13 +50,15 @@ public record LocalCluster(Installation.Kind kind, ClientOptions member) {
   public static LocalCluster of(Machine machine, MemberDescription member) {
     if (member.installation().access().selfSigned()) {
       throw new InvalidConfigException(
-          "the member uses a self-signed certificate, which cannot be verified",
-          "specify its endpoint, and turn off certificate verification");
+              "the member uses a self-signed certificate, which cannot be verified",
+              "specify its endpoint, and turn off certificate verification")
+          .remediedBy(ClientRemedy.NAME_ENDPOINTS, ClientRemedy.SKIP_VERIFICATION);
     }
     return described(machine, member.installation());
   }
 
-  private static LocalCluster described(Machine machine, Installation found) {
+  /** Leaves it to the caller to turn verification off for a self-signed certificate. */
+  static LocalCluster described(Machine machine, Installation found) {
     Installation.ClientAccess access = found.access();
     ClientOptions plain = ClientOptions.of(access.endpoint());
     TlsOptions tls =

@@ -70,7 +70,7 @@ public record MachineSetup(
   public LocalCluster findCluster() throws IOException, InterruptedException {
     InstallationFinder finder = new InstallationFinder(machine);
     MemberDescription member = finder.describeMain(installation);
-    LocalCluster local = LocalCluster.of(machine, member);
+    LocalCluster local = LocalCluster.described(machine, member.installation());
     steps.accept("found etcd, set up by " + local.kind());
     if (member.observed()) {
       steps.accept(

@@ -14,7 +14,9 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLException;
 
 /** Turns the status of a failed gRPC call into an exception with a hint for the user. */
@@ -24,6 +26,14 @@ public final class CallFailures {
   private static final String RAFT_STOPPED = "raft: stopped";
   private static final String SERVER_GAVE_UP = "context deadline exceeded";
   private static final String SERVER_STOPPED = "context canceled";
+  private static final String CERTIFICATE_LOGIN =
+      "Without a user and password, the client certificate's common name is the user";
+  private static final Set<ErrorCode> LOGIN_ERRORS =
+      Set.of(
+          ErrorCode.USER_EMPTY,
+          ErrorCode.USER_NOT_FOUND,
+          ErrorCode.AUTHENTICATION_FAILED,
+          ErrorCode.PERMISSION_DENIED);
 
   private CallFailures() {}
 
@@ -106,13 +116,16 @@ public final class CallFailures {
 
   /** The failure of a watch that the server ended with {@code reason}. */
   static StoreException refused(String what, ErrorCode code, String reason) {
-    return new StoreException(code, what + " was refused: " + reason, hint(code));
+    return withRemedy(new StoreException(code, what + " was refused: " + reason, hint(code)));
   }
 
   private static StoreException refused(String what, ErrorCode code, Throwable cause) {
-    StoreException refusal =
-        new StoreException(code, what + " was refused: " + code.text(), hint(code), cause);
-    if (code == ErrorCode.USER_EMPTY) {
+    return withRemedy(
+        new StoreException(code, what + " was refused: " + code.text(), hint(code), cause));
+  }
+
+  private static StoreException withRemedy(StoreException refusal) {
+    if (LOGIN_ERRORS.contains(refusal.code())) {
       refusal.remediedBy(ClientRemedy.LOGIN);
     }
     return refusal;
@@ -124,7 +137,9 @@ public final class CallFailures {
       case USER_EMPTY -> "the cluster has authentication enabled: provide a user and password";
       case PERMISSION_DENIED ->
           "use a user with the root role: snapshots and hashes require it, and watching"
-              + " everything requires READ on all keys";
+              + " everything requires READ on all keys. "
+              + CERTIFICATE_LOGIN;
+      case USER_NOT_FOUND -> "name a user that the cluster has. " + CERTIFICATE_LOGIN;
       case INVALID_AUTH_TOKEN, OLD_AUTH_REVISION ->
           "the login expired or users were changed: try again";
       case CORRUPT ->
@@ -141,8 +156,10 @@ public final class CallFailures {
   private static LodestoneException unreachable(String what, Status status, Throwable cause) {
     Optional<Throwable> tls = causeOf(status, SSLException.class, CertificateException.class);
     if (tls.isPresent()) {
+      TlsAdvice advice = tlsAdvice(tls.get());
       return new UnavailableException(
-          what + " failed: " + FailureText.reason(status), tlsHint(tls.get()), true, cause);
+              what + " failed: " + FailureText.reason(status), advice.hint(), true, cause)
+          .remediedBy(advice.remedies().toArray(ClientRemedy[]::new));
     }
     boolean neverSent =
         causeOf(
@@ -159,19 +176,27 @@ public final class CallFailures {
         cause);
   }
 
-  private static String tlsHint(Throwable failure) {
+  private record TlsAdvice(String hint, List<ClientRemedy> remedies) {}
+
+  private static TlsAdvice tlsAdvice(Throwable failure) {
     String text = Throwables.getStackTraceAsString(failure);
     if (failure instanceof NotSslRecordException) {
-      return "use http:// for a member without TLS";
+      return new TlsAdvice("use http:// for a member without TLS", List.of());
     }
     if (text.contains("PKIX") || text.contains("unable to find valid certification path")) {
-      return "check the CA file: it must contain the CA that signed the member's certificate";
+      return new TlsAdvice(
+          "check the CA file: it must contain the CA that signed the member's certificate."
+              + " A member with auto-tls has no CA, so turn verification off for it",
+          List.of(ClientRemedy.NAME_CA, ClientRemedy.SKIP_VERIFICATION));
     }
     if (text.contains("subject alternative") || text.contains("No name matching")) {
-      return "the certificate is for another name: use that name in the endpoint or as the"
-          + " server name";
+      return new TlsAdvice(
+          "the certificate is for another name: use that name in the endpoint or as the server name",
+          List.of(ClientRemedy.NAME_SERVER));
     }
-    return "check the CA, and whether the member requires a client certificate";
+    return new TlsAdvice(
+        "check the CA, and whether the member requires a client certificate",
+        List.of(ClientRemedy.NAME_CA, ClientRemedy.CLIENT_CERTIFICATE));
   }
 
   @SafeVarargs

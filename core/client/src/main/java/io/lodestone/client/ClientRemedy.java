@@ -8,6 +8,14 @@ import org.jspecify.annotations.NullMarked;
 public enum ClientRemedy implements Remedy {
   /** Name the members' client addresses. */
   NAME_ENDPOINTS,
+  /** Name the CA of the members' certificates. */
+  NAME_CA,
+  /** Accept any certificate of a member. */
+  SKIP_VERIFICATION,
+  /** Give the name that the members' certificates have. */
+  NAME_SERVER,
+  /** Give a client certificate and its key. */
+  CLIENT_CERTIFICATE,
   /** Give a user and its password. */
   LOGIN,
   /** Give the password of a user. */

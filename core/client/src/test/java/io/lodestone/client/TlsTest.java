@@ -70,6 +70,10 @@ class TlsTest {
         EtcdConnection blind = connect(open, TlsOptions.ofPlatform().withoutVerification())) {
       assertThatThrownBy(platform::revision)
           .hasMessageEndingWith("failed: the TLS certificate is not signed by a trusted CA");
+      assertThatThrownBy(platform::revision)
+          .isInstanceOfSatisfying(
+              LodestoneException.class,
+              e -> assertThat(e.remedies()).contains(ClientRemedy.SKIP_VERIFICATION));
       assertThat(blind.revision()).isPositive();
     }
   }

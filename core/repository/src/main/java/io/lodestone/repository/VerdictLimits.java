@@ -20,7 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record VerdictLimits(Duration usualDelay, Duration longestDelay, Duration drillAge) {
   private static final Duration SLOW_UPLOAD = Duration.ofSeconds(10);
-  private static final String HINT = "check that etcd and the agent run, and read the agent's log";
+  private static final String HINT =
+      "check that etcd and the agent run and that etcd has a quorum, and read the agent's log";
 
   /** For an agent with default settings. */
   public static final VerdictLimits DEFAULT = of(Duration.ofSeconds(10), Duration.ofMinutes(5));

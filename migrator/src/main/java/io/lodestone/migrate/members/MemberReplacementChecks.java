@@ -6,6 +6,7 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MemberLocator;
+import io.lodestone.client.UnavailableException;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
@@ -28,6 +29,10 @@ import java.util.Set;
 
 /** Checks whether the members of a cluster can be replaced. Changes nothing. */
 public final class MemberReplacementChecks {
+  /** The advice for an old member that does not answer before a move. */
+  public static final String LOST_MEMBER =
+      "If a member is gone for good, remove it from the cluster first, and leave out its endpoint and its machine";
+
   private static final int WITH_A_SPARE_VOTE = 3;
 
   private final MigrationOptions options;
@@ -88,7 +93,7 @@ public final class MemberReplacementChecks {
   private void oldMembers(EtcdConnection source, List<Member> members) {
     Set<Long> named = new HashSet<>();
     for (Endpoint endpoint : source.endpoints()) {
-      StatusResponse status = source.status(endpoint);
+      StatusResponse status = statusOfOldMember(source, endpoint);
       named.add(status.getHeader().getMemberId());
       if (MemberLocator.isShared(endpoint, members)) {
         checks.add(
@@ -128,9 +133,10 @@ public final class MemberReplacementChecks {
       } else if (!named.contains(member.getID())) {
         checks.add(
             PreflightCheck.problem(
-                "source",
-                "none of the endpoints belongs to member " + member.getName(),
-                "list every member; remove any that is permanently gone"));
+                    "source",
+                    "none of the endpoints belongs to member " + member.getName(),
+                    "list every member; remove any that is permanently gone")
+                .remediedBy(MigrationRemedy.REMOVE_LOST_MEMBER));
       }
     }
     checks.addAll(alarms(source));
@@ -141,6 +147,16 @@ public final class MemberReplacementChecks {
               "source",
               "with two voters, the cluster stops if either fails",
               "take a backup first, and remove the old member as soon as possible"));
+    }
+  }
+
+  private static StatusResponse statusOfOldMember(EtcdConnection source, Endpoint endpoint) {
+    try {
+      return source.status(endpoint);
+    } catch (UnavailableException e) {
+      throw new UnavailableException(
+              String.valueOf(e.getMessage()), e.hint() + ". " + LOST_MEMBER, e.neverSent(), e)
+          .remediedBy(MigrationRemedy.REMOVE_LOST_MEMBER);
     }
   }
 

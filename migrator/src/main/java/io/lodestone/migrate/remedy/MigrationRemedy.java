@@ -44,6 +44,8 @@ public enum MigrationRemedy implements Remedy {
   START_COMMAND,
   /** Give a command that stops the destination. */
   STOP_COMMAND,
+  /** Remove a member that is gone from the source. */
+  REMOVE_LOST_MEMBER,
   /** Choose the destination's cluster token. */
   CLUSTER_TOKEN,
   /** Run the JVM with a larger heap. */

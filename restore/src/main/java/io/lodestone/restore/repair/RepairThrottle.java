@@ -1,6 +1,7 @@
 package io.lodestone.restore.repair;
 
 import io.lodestone.api.FailureText;
+import io.lodestone.api.FileFailures;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.RedactedAddresses;
@@ -83,7 +84,7 @@ final class RepairThrottle {
   private static Reason reasonOf(Exception failure) {
     String message = RedactedAddresses.text(FailureText.of(failure));
     if (!(failure instanceof LodestoneException known)) {
-      return new Reason(message, "check the path, its permissions and the free space", List.of());
+      return new Reason(message, FileFailures.hint(failure), List.of());
     }
     return new Reason(
         message,

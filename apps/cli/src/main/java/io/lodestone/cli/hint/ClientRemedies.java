@@ -11,6 +11,10 @@ final class ClientRemedies {
   static String text(ClientRemedy remedy) {
     return switch (remedy) {
       case NAME_ENDPOINTS -> "--endpoints";
+      case NAME_CA -> "--cacert";
+      case SKIP_VERIFICATION -> "--insecure-skip-tls-verify";
+      case NAME_SERVER -> "--tls-server-name";
+      case CLIENT_CERTIFICATE -> "--cert and --key";
       case LOGIN -> "--user and --password-file";
       case PASSWORD -> "--password-file, or set LODESTONE_PASSWORD";
       case DESTINATION_LOGIN -> "--to-user and --to-password-file";

@@ -30,6 +30,7 @@ final class MigrationRemedies {
       case PEER_CERTIFICATE -> "--to-peer-cacert, --to-peer-cert and --to-peer-key";
       case START_COMMAND -> "--start-command";
       case STOP_COMMAND -> "--stop-command";
+      case REMOVE_LOST_MEMBER -> "lodestone ctl member remove ID";
       case CLUSTER_TOKEN -> "--to-initial-cluster-token";
       case LARGER_HEAP -> "LODESTONE_JAVA_OPTS=-Xmx2g";
       case CHECKPOINT_KEY -> "--checkpoint-key";

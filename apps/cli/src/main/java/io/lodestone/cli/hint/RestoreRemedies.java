@@ -23,6 +23,7 @@ final class RestoreRemedies {
       case CHOOSE_UNPACK_DIRECTORY -> "--unpack-dir";
       case IMPORT_SNAPSHOTS -> "lodestone backup import SNAPSHOT --repository URI";
       case NAME_ENDPOINTS -> "--endpoints";
+      case NAME_CLUSTER -> "--cluster";
       case NAME_ETCD_VERSION -> "--etcd-version";
       case NAME_MEMBERS -> "--initial-cluster m1=http://10.0.0.1:2380,m2=...";
     };

@@ -29,6 +29,8 @@ public enum RestoreRemedy implements Remedy {
   /** Name the cluster that gets the keys. */
   NAME_ENDPOINTS,
 
+  /** Choose one of the clusters in the settings. */
+  NAME_CLUSTER,
   /** Name the members of the new cluster. */
   NAME_MEMBERS,
 

@@ -5,6 +5,7 @@ import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.Endpoint;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.RepositoryReference;
+import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsErrors;
@@ -63,8 +64,9 @@ public record AgentSettings(Path file, String text) {
     List<String> names = names();
     if (wanted.map(one -> !names.contains(one)).orElse(names.size() > 1)) {
       throw new InvalidConfigException(
-          file + wanted.map(one -> " has no cluster " + one).orElse(" has several clusters"),
-          "choose one of " + String.join(", ", names));
+              file + wanted.map(one -> " has no cluster " + one).orElse(" has several clusters"),
+              "choose one of " + String.join(", ", names))
+          .remediedBy(RestoreRemedy.NAME_CLUSTER);
     }
     return new Cluster(this, wanted.orElse(names.get(0)));
   }

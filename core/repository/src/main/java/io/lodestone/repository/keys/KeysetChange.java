@@ -8,6 +8,7 @@ import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -137,7 +138,7 @@ public record KeysetChange(Path file, Optional<String> from, boolean rotates, Op
       return;
     }
     try {
-      Files.createLink(file, temporary);
+      DurableFiles.link(temporary, file);
     } catch (FileAlreadyExistsException e) {
       throw exists();
     } finally {

@@ -7,11 +7,14 @@ import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The small objects of one {@link BucketCheck}, in a folder of their own, and what reading them
@@ -21,6 +24,8 @@ import org.jspecify.annotations.NullMarked;
 public final class ProbeObjects {
   public static final ByteString CONTENT = ByteString.copyFromUtf8("0123456789");
 
+  private static final Logger LOG = LoggerFactory.getLogger(ProbeObjects.class);
+  private static final int LARGE_MIB = 9;
   private static final long NEXT_SECOND_MILLIS = 1_100;
 
   private final String folder = "probes/" + UUID.randomUUID() + "/";
@@ -76,6 +81,21 @@ public final class ProbeObjects {
         level.objects().equals(expected.subList(0, 2))
             && level.folders().equals(List.of(listedFolder + "3/")),
         "the listing of a folder differs from what was written");
+  }
+
+  /**
+   * Uploads as much as a large part of a backup has, since a proxy may limit the size of requests.
+   * A {@link BucketCheck} leaves this out, because agents repeat that every day.
+   */
+  public void requireLargeUpload(ObjectStore store) throws IOException {
+    ByteString mebibyte = ByteString.copyFrom(new byte[1 << 20]);
+    String name = folder + "large";
+    store.overwrite(name, ByteString.copyFrom(Collections.nCopies(LARGE_MIB, mebibyte)));
+    try {
+      store.delete(name);
+    } catch (RefusedStoreException e) {
+      LOG.atDebug().setCause(e).log("a probe stays; the bucket check reports refused deletions");
+    }
   }
 
   static ByteString read(ObjectStore store, String name, long offset, long length)

@@ -2,6 +2,7 @@ package io.lodestone.repository.objects;
 
 import com.google.common.base.Throwables;
 import io.lodestone.settings.HttpProxy;
+import java.net.HttpURLConnection;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,19 @@ public final class ServerFailures {
   public static UnreachableStoreException temporary(
       String message, int status, String code, Throwable cause) {
     return new UnreachableStoreException(message, hintToWait(code, status), cause, status);
+  }
+
+  /** The hint for a refusal that does not come from the store's own rules, if this is one. */
+  public static Optional<String> hintForProxy(int status) {
+    return switch (status) {
+      case HttpURLConnection.HTTP_PROXY_AUTH -> Optional.of(HttpProxy.LOGIN_HINT);
+      case HttpURLConnection.HTTP_ENTITY_TOO_LARGE ->
+          Optional.of(
+              "the store, or a proxy or ingress before it, limits the size of uploads: allow 32 MiB."
+                  + " For nginx, set client_max_body_size; for its ingress, the annotation"
+                  + " nginx.ingress.kubernetes.io/proxy-body-size");
+      default -> Optional.empty();
+    };
   }
 
   /** Whether the status says that the server is too busy, or limits the rate of requests. */

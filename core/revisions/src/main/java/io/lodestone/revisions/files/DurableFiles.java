@@ -1,8 +1,11 @@
 package io.lodestone.revisions.files;
 
+import io.lodestone.api.FileFailures;
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -35,6 +38,24 @@ public final class DurableFiles {
     requireAbsent(target);
     Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     syncDirectory(parent(target));
+  }
+
+  /**
+   * Gives a file the second name {@code target}, or throws {@link FileAlreadyExistsException}.
+   * Unlike a rename, that never replaces a file that another process has just made.
+   */
+  public static void link(Path existing, Path target) throws IOException {
+    try {
+      Files.createLink(target, existing);
+    } catch (FileSystemException e) {
+      if (FileFailures.isUnsupported(e)) {
+        throw new LodestoneException(
+            "cannot create a hard link in " + parent(target),
+            "choose a file system with hard links, such as ext4 or XFS: they keep two writers from replacing each other's files",
+            e);
+      }
+      throw e;
+    }
   }
 
   /**

@@ -5,8 +5,6 @@ import com.azure.core.http.HttpResponse;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.ServerFailures;
-import io.lodestone.settings.HttpProxy;
-import java.net.HttpURLConnection;
 import java.util.Objects;
 
 /**
@@ -48,13 +46,11 @@ final class AzureFailures {
             || code.equals("Md5Mismatch");
     return passes
         ? ServerFailures.temporary(message, status, code, null)
-        : new RefusedStoreException(message, hint(status, code), null);
+        : new RefusedStoreException(
+            message, ServerFailures.hintForProxy(status).orElseGet(() -> hint(status, code)), null);
   }
 
   private static String hint(int status, String code) {
-    if (status == HttpURLConnection.HTTP_PROXY_AUTH) {
-      return HttpProxy.LOGIN_HINT;
-    }
     return switch (code) {
       case "ContainerNotFound" -> "create the container, or correct its name";
       case "BlobArchived" ->

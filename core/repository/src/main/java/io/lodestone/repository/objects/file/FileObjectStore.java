@@ -9,6 +9,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.revisions.files.BulkFiles;
 import io.lodestone.revisions.files.DiskReserve;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,13 +75,11 @@ public final class FileObjectStore implements ObjectStore {
     Path temporary = writeTemporary(target, bytes);
     try {
       makeDirectory(target.getParent());
-      Files.createLink(target, temporary);
+      DurableFiles.link(temporary, target);
       sync(target.getParent());
       return true;
     } catch (FileAlreadyExistsException e) {
       return false;
-    } catch (UnsupportedOperationException e) {
-      throw noLinks(e);
     } finally {
       Files.deleteIfExists(temporary);
     }
@@ -269,14 +268,5 @@ public final class FileObjectStore implements ObjectStore {
     } catch (FileSystemException e) {
       throw new IOException("cannot sync directory " + directory, e);
     }
-  }
-
-  private LodestoneException noLinks(UnsupportedOperationException e) {
-    return new LodestoneException(
-        "the file system of "
-            + root
-            + " does not support hard links, so it cannot prevent concurrent writers",
-        "use a local file system (ext4, xfs, ...) or an S3 bucket",
-        e);
   }
 }

@@ -3,8 +3,6 @@ package io.lodestone.repository.objects.s3;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.ServerFailures;
-import io.lodestone.settings.HttpProxy;
-import java.net.HttpURLConnection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -121,7 +119,8 @@ final class S3Failures {
             message,
             notImplemented
                 ? hintForMissingFeature(action)
-                : hint(code, status) + hintForUpload(action, code),
+                : ServerFailures.hintForProxy(status)
+                    .orElseGet(() -> hint(code, status) + hintForUpload(action, code)),
             cause,
             notImplemented);
   }
@@ -166,9 +165,6 @@ final class S3Failures {
   }
 
   private static String hint(String code, int status) {
-    if (status == HttpURLConnection.HTTP_PROXY_AUTH) {
-      return HttpProxy.LOGIN_HINT;
-    }
     return switch (code) {
       case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" ->
           "raise the bucket's quota, or expire backups with a shorter retention";
