@@ -65,6 +65,11 @@ final class DefaultAwsCredentials implements AwsCredentialsProvider, SdkAutoClos
     return found;
   }
 
+  /** Whether the credentials are a token from Google. */
+  boolean usesToken() {
+    return google.filter(GoogleTokens::isInUse).isPresent();
+  }
+
   /** What to do if no credentials are found. */
   String hint() {
     String name = ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();

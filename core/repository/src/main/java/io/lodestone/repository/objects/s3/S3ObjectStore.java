@@ -165,6 +165,9 @@ final class S3ObjectStore implements ObjectStore, ReportsOverload {
     configuration.retryStrategy(StandardRetryStrategy.builder().maxAttempts(ATTEMPTS).build());
     configuration.addExecutionInterceptor(new EagerEntryUpload());
     configuration.addExecutionInterceptor(overloads);
+    if (address.dialect() == S3Dialect.GCS) {
+      configuration.addExecutionInterceptor(new GoogleFailures());
+    }
     endpoint
         .filter(named -> named.getHost() == null)
         .ifPresent(named -> configuration.addExecutionInterceptor(ContainerEndpoint.of(named)));
@@ -504,6 +507,9 @@ final class S3ObjectStore implements ObjectStore, ReportsOverload {
     if (e instanceof AwsServiceException refusal) {
       if (isFromProxy(refusal)) {
         return ServerFailures.refusedByProxy(where, e);
+      }
+      if (address.dialect() == S3Dialect.GCS && e instanceof S3Exception ofGoogle) {
+        return GoogleFailures.refused(where, ofGoogle, found.usesToken());
       }
       // Services other than S3 are called for credentials only.
       String what = e instanceof S3Exception ? where : "get credentials to " + where;

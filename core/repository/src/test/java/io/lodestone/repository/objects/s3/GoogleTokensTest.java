@@ -181,6 +181,24 @@ final class GoogleTokensTest {
         .contains(GoogleTokens.KEY_VARIABLE);
   }
 
+  @Test
+  void namesMissingAccessScope() throws Exception {
+    bucket.deny("Provided scope(s) are not authorized");
+
+    assertThat(failureWith(Map.of(GoogleTokens.METADATA_VARIABLE, standIn())))
+        .contains("Provided scope(s) are not authorized", "storage-rw")
+        .doesNotContain("roles/", "sse");
+  }
+
+  @Test
+  void namesMissingRole() throws Exception {
+    bucket.deny("Permission &apos;storage.objects.create&apos; denied");
+
+    assertThat(failureWith(Map.of(GoogleTokens.METADATA_VARIABLE, standIn())))
+        .contains("Permission 'storage.objects.create' denied", "roles/storage.objectUser")
+        .doesNotContain("sse", "keys");
+  }
+
   private String failureWith(Map<String, String> variables) throws IOException {
     try (ObjectStore store = open(variables)) {
       LodestoneException failure =

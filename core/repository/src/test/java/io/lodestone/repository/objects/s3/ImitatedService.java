@@ -43,6 +43,7 @@ final class ImitatedService implements AutoCloseable {
   private final HttpServer server;
   private final AtomicInteger wholeObjects = new AtomicInteger();
   private volatile String login = "GOOG4-HMAC-SHA256 Credential=access/";
+  private volatile Optional<String> denial = Optional.empty();
   private volatile boolean versioned;
   private volatile boolean ignoresRanges;
   private volatile Optional<String> lastKmsKey = Optional.empty();
@@ -63,6 +64,11 @@ final class ImitatedService implements AutoCloseable {
   /** From now on Google takes only this token. */
   void requireToken(String token) {
     login = "Bearer " + token;
+  }
+
+  /** From now on every request is denied, for a reason that is given as Google gives it. */
+  void deny(String details) {
+    denial = Optional.of(details);
   }
 
   /** From now on every read is answered with the whole object. */
@@ -102,6 +108,8 @@ final class ImitatedService implements AutoCloseable {
     try (exchange) {
       if (dialect == S3Dialect.GCS && !isGoogles(exchange.getRequestHeaders(), body)) {
         refuse(exchange, 400, "InvalidArgument");
+      } else if (denial.isPresent()) {
+        refuse(exchange, 403, "AccessDenied", "<Details>" + denial.get() + "</Details>");
       } else if (key.isEmpty()) {
         list(exchange, parameters(exchange.getRequestURI().getRawQuery()));
       } else {
@@ -229,10 +237,18 @@ final class ImitatedService implements AutoCloseable {
   }
 
   private static void refuse(HttpExchange exchange, int status, String code) throws IOException {
+    refuse(exchange, status, code, "");
+  }
+
+  private static void refuse(HttpExchange exchange, int status, String code, String more)
+      throws IOException {
     if (exchange.getRequestMethod().equals("HEAD")) {
       exchange.sendResponseHeaders(status, -1);
     } else {
-      write(exchange, status, "<Error><Code>" + code + "</Code><Message>no</Message></Error>");
+      write(
+          exchange,
+          status,
+          "<Error><Code>" + code + "</Code><Message>no</Message>" + more + "</Error>");
     }
   }
 
