@@ -57,6 +57,9 @@ workers:
 workloadIdentity:
   namespaces: [] # empty for none
   operatorAccountAnnotations: {} # for example eks.amazonaws.com/role-arn
+  # Logs in through GKE's metadata server. The annotation iam.gke.io/gcp-service-account implies it.
+  # On a node pool without that server, the pods would get the node's identity.
+  gke: false
   # For the Jobs in those namespaces, one of:
   jobAccountAnnotations: {} # each Job gets an account with these
   jobServiceAccount: "" # an account that you have made in each

@@ -54,6 +54,9 @@ resources: {{ toJson (index $values (last .)).resources }}
 env:
   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
   - {name: AWS_EC2_METADATA_DISABLED, value: "true"}
+  {{- if and (ne (last .) "store") (include "lodestone.usesGkeIdentity" (first .)) }}
+  - {name: GCE_METADATA_HOST, value: metadata.google.internal}
+  {{- end }}
   {{- with $values.env }}{{ toYaml . | nindent 2 }}{{ end }}
 volumeMounts:
   - {name: scratch, mountPath: /tmp}
@@ -66,6 +69,17 @@ spec:
   containers:
     - name: lodestone
       {{- include "lodestone.container" . | nindent 6 }}
+{{- end }}
+
+{{/* Takes the root. Not empty if pods get their tokens from GKE's metadata server, and env names no other. */}}
+{{- define "lodestone.usesGkeIdentity" -}}
+{{- $identity := .Values.workloadIdentity | default dict }}
+{{- $uses := $identity.gke }}
+{{- range list $identity.operatorAccountAnnotations $identity.jobAccountAnnotations }}
+{{- $uses = or $uses (hasKey (. | default dict) "iam.gke.io/gcp-service-account") }}
+{{- end }}
+{{- range .Values.env }}{{ $uses = and $uses (ne .name "GCE_METADATA_HOST") }}{{ end }}
+{{- if and $uses $identity.namespaces }}yes{{ end }}
 {{- end }}
 
 {{/* Takes the root. */}}
