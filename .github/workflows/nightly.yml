@@ -22,6 +22,8 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/prepare
       - run: ./check --slow
+        env:
+          LODESTONE_ALLOWED_SKIPS: .ci/allowed-skips
 
   etcd:
     strategy:
