@@ -1,6 +1,7 @@
 package io.lodestone.relocation;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
@@ -23,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -171,13 +173,31 @@ final class MachineChecks {
                   + " for etcd"));
     }
     checks.addAll(new MemberFiles(hosts, old, target, machine).check());
-    for (OldMember.Facts member : old.members().values()) {
-      checks.addAll(Omissions.of(member, target, machine.unitOptions()));
-    }
+    unit(target, machine);
     settings(
         hosts.ask(
             target.host(),
             host -> host.upgrade(MemberSettings.derive(old.model().settings(), target))));
+  }
+
+  private void unit(Layout.Target target, NewMember.Facts machine)
+      throws IOException, InterruptedException {
+    Set<String> carried =
+        new TreeSet<>(
+            hosts
+                .ask(target.host(), host -> host.applicable(old.model().hardening()))
+                .options()
+                .keySet());
+    if (!carried.isEmpty()) {
+      checks.add(
+          PreflightCheck.fine(
+              "hardening", "the new unit gets the old one's " + String.join(", ", carried)));
+    }
+    Map<String, String> options = new TreeMap<>(machine.unitOptions());
+    options.putAll(Maps.filterKeys(old.model().unitOptions(), carried::contains));
+    for (OldMember.Facts member : old.members().values()) {
+      checks.addAll(Omissions.of(member, target, options));
+    }
   }
 
   private void requireJoinable(

@@ -198,7 +198,9 @@ public final class SshMachines implements Machines {
         MemberSettings.asVariables(
             hosts.ask(target.host(), host -> host.upgrade(settings)).settings());
     variables.putAll(joining);
-    hosts.run(target.host(), host -> host.installMember(target.name(), variables, files));
+    hosts.run(
+        target.host(),
+        host -> host.installMember(target.name(), variables, files, old.model().hardening()));
     if (!layout.newCluster()) {
       hosts.run(target.host(), Host::startMember);
     }

@@ -1,6 +1,7 @@
 package io.lodestone.relocation.host;
 
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.certificates.Issuer;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
@@ -89,7 +90,11 @@ public interface Host extends Closeable {
   SettingsUpgrade.Result upgrade(Map<String, String> settings)
       throws IOException, InterruptedException;
 
-  void installMember(String name, Map<String, String> variables, Map<String, String> files)
+  /** Returns the part of an old member's hardening that a new one gets here. */
+  Hardening applicable(Hardening old) throws IOException, InterruptedException;
+
+  void installMember(
+      String name, Map<String, String> variables, Map<String, String> files, Hardening old)
       throws IOException, InterruptedException;
 
   void startMember() throws IOException, InterruptedException;

@@ -3,6 +3,7 @@ package io.lodestone.relocation.host;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.setup.LocalCluster;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberInstaller;
@@ -92,12 +93,12 @@ public final class NewMember {
     throw new LodestoneException(running + " is running, and has data or other members", hint);
   }
 
-  void install(String name, Map<String, String> variables, Map<String, String> files)
+  void install(String name, Map<String, String> variables, Map<String, String> files, Hardening old)
       throws IOException, InterruptedException {
     MemberInstaller installer = installer();
     if (!installer.isInstalled()) {
       requireUnused(installer);
     }
-    installer.install(name, variables, files);
+    installer.install(name, variables, files, old);
   }
 }

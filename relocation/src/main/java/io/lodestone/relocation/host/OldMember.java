@@ -3,6 +3,7 @@ package io.lodestone.relocation.host;
 import io.lodestone.backup.setup.RepairMove;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.plan.V2Checks;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
@@ -53,7 +54,8 @@ public final class OldMember {
    *
    * @param installation its unit or container
    * @param settings by flag; those that name shared files have the paths of a new machine
-   * @param unitOptions what its service manager sets beside those; a new member does not get them
+   * @param unitOptions what its service manager sets beside those; a new member gets few of them
+   * @param hardening those among them that it does get
    * @param sharedFiles their content in Base64, by name
    * @param certificates in PEM, by flag
    */
@@ -65,6 +67,7 @@ public final class OldMember {
       boolean runsAgentOfOtherBuild,
       Map<String, String> settings,
       Map<String, String> unitOptions,
+      Hardening hardening,
       Map<String, String> sharedFiles,
       Map<String, String> certificates) {
     @Override
@@ -122,6 +125,7 @@ public final class OldMember {
         runsAgentOfOtherBuild(),
         settings,
         member.platform().serviceOptions(machine, member),
+        member.platform().hardening(machine, member),
         shared,
         certificates);
   }

@@ -6,6 +6,7 @@ import io.lodestone.backup.setup.AgentMove;
 import io.lodestone.backup.setup.RepairMove;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.relocation.host.ApiServerPod.Answering;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberInstaller;
@@ -250,9 +251,15 @@ public final class ThisMachine implements Host {
   }
 
   @Override
-  public void installMember(String name, Map<String, String> variables, Map<String, String> files)
+  public Hardening applicable(Hardening old) throws IOException, InterruptedException {
+    return added.installer().applicable(old);
+  }
+
+  @Override
+  public void installMember(
+      String name, Map<String, String> variables, Map<String, String> files, Hardening old)
       throws IOException, InterruptedException {
-    change(() -> added.install(name, variables, files));
+    change(() -> added.install(name, variables, files, old));
   }
 
   @Override

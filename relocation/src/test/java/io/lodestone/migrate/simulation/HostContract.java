@@ -64,8 +64,8 @@ abstract class HostContract {
           Map<String, String> variables =
               Map.of("ETCD_NAME", "new1", "ETCD_DATA_DIR", MemberInstaller.dataDirectory("new1"));
 
-          s.added().installMember("new1", variables, Map.of());
-          s.added().installMember("new1", variables, Map.of());
+          s.added().installMember("new1", variables, Map.of(), SimulatedHost.HARDENING);
+          s.added().installMember("new1", variables, Map.of(), SimulatedHost.HARDENING);
           assertThat(s.added().newMachine().state().enabled()).isTrue();
           assertThatThrownBy(() -> s.added().requireVacant("new1"))
               .hasMessageContaining("already exists");

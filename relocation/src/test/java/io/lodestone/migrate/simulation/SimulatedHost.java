@@ -14,6 +14,7 @@ import io.lodestone.relocation.host.OldMachine;
 import io.lodestone.relocation.host.OldMember;
 import io.lodestone.relocation.host.SettingsUpgrade;
 import io.lodestone.relocation.host.TcpConnection;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.certificates.Issuer;
 import io.lodestone.testkit.simulation.SimulatedProcess;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record SimulatedHost(ReplacementWorld world, SimulatedProcess process, String name)
     implements Host {
+  static final Hardening HARDENING = new Hardening(Map.of("ProtectSystem", List.of("full")));
+
   private static final String OWN_MEMBER = "http://127.0.0.1:2379";
   private static final String BACKUP = "default";
 
@@ -146,7 +149,8 @@ record SimulatedHost(ReplacementWorld world, SimulatedProcess process, String na
                 repairs,
                 false,
                 Map.of(),
-                Map.of(),
+                Map.of("ProtectSystem", "full"),
+                HARDENING,
                 Map.of(),
                 Map.of())),
         true,
@@ -224,8 +228,15 @@ record SimulatedHost(ReplacementWorld world, SimulatedProcess process, String na
   }
 
   @Override
-  public void installMember(String member, Map<String, String> variables, Map<String, String> files)
+  public Hardening applicable(Hardening old) {
+    return old;
+  }
+
+  @Override
+  public void installMember(
+      String member, Map<String, String> variables, Map<String, String> files, Hardening old)
       throws IOException, InterruptedException {
+    world.require(old.equals(HARDENING), "a member loses the old one's hardening");
     world.require(name.equals(variables.get("ETCD_NAME")), "a member gets another's settings");
     change(Kind.START_MEMBER, State.HALFWAY);
   }

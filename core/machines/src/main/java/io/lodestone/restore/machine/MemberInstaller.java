@@ -38,6 +38,9 @@ public interface MemberInstaller {
   /** Returns the {@link Platform#serviceOptions} that the member will have. */
   Map<String, String> serviceOptions() throws IOException;
 
+  /** Returns the part of an old member's hardening that {@link #install} would apply. */
+  Hardening applicable(Hardening old) throws IOException;
+
   /**
    * Fails with a hint if a member of this name could not be installed, or would overwrite files.
    */
@@ -52,7 +55,7 @@ public interface MemberInstaller {
    * @param variables all of etcd's settings
    * @param files the content for {@link #PKI} in Base64, by name
    */
-  void install(String name, Map<String, String> variables, Map<String, String> files)
+  void install(String name, Map<String, String> variables, Map<String, String> files, Hardening old)
       throws IOException, InterruptedException;
 
   /** Starts the member, and fails with its log if it keeps exiting. It may not be ready yet. */

@@ -119,6 +119,11 @@ public interface Platform {
     return Map.of();
   }
 
+  /** Returns how the member's service manager confines it. */
+  default Hardening hardening(Machine machine, Installation installation) throws IOException {
+    return Hardening.NONE;
+  }
+
   /** Returns the hook for automatic repair, without installing it. */
   default StartHook startHook(AgentUnit agent, Installation installation)
       throws IOException, InterruptedException {

@@ -187,8 +187,8 @@ public abstract class PlatformContract {
             "cp1=http://a:1,new1=http://b:1");
     installer.requireVacant("new1");
 
-    installer.install("new1", variables, Map.of("ca.crt", "Y2E="));
-    installer.install("new1", variables, Map.of());
+    installer.install("new1", variables, Map.of("ca.crt", "Y2E="), Hardening.NONE);
+    installer.install("new1", variables, Map.of(), Hardening.NONE);
     installer.setInitialCluster("new1=http://b:1");
     installer.start();
     assertThat(running()).contains(member.name());
@@ -246,7 +246,9 @@ public abstract class PlatformContract {
       MemberInstaller.State before = installer.state();
       Map<String, String> variables =
           Map.of("ETCD_DATA_DIR", MemberInstaller.dataDirectory("new1"));
-      tried.addAll(links.check(() -> installer.install("new1", variables, Map.of("peer.key", ""))));
+      tried.addAll(
+          links.check(
+              () -> installer.install("new1", variables, Map.of("peer.key", ""), Hardening.NONE)));
       tried.addAll(links.check(() -> installer.uninstall("new1", before)));
     }
 

@@ -1,6 +1,7 @@
 package io.lodestone.restore.machine.systemd;
 
 import com.google.common.collect.Maps;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MachineScan;
@@ -135,7 +136,15 @@ public final class SystemdPlatform implements Platform {
     return UnitInstaller.replacing(machine, unused);
   }
 
-  /** Leaves out etcd's own variables, and the options that only say how the unit is started. */
+  @Override
+  public Hardening hardening(Machine machine, Installation installation) throws IOException {
+    return UnitFile.hardening(machine, installation.member().name());
+  }
+
+  /**
+   * Leaves out etcd's own variables, and the options that only say how the unit is started and
+   * where its data may be.
+   */
   @Override
   public Map<String, String> serviceOptions(Machine machine, Installation installation)
       throws IOException {
@@ -143,6 +152,6 @@ public final class SystemdPlatform implements Platform {
         UnitFile.options(machine, installation.member().name()),
         name ->
             !name.matches(
-                "ETCD(CTL)?_.*|Type|NotifyAccess|User|Group|WorkingDirectory|Restart(Sec)?|TimeoutStartSec|After|Wants|WantedBy|Alias"));
+                "ETCD(CTL)?_.*|Type|NotifyAccess|User|Group|WorkingDirectory|Restart(Sec)?|TimeoutStartSec|After|Wants|WantedBy|Alias|ReadWrite(Paths|Directories)"));
   }
 }

@@ -2,6 +2,8 @@ package io.lodestone.restore.machine.systemd;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.etcd.EtcdLaunch;
 import java.io.IOException;
@@ -142,6 +144,15 @@ public record UnitFile(
         .removeIf(
             option -> option.matches("ExecStart|Environment(File)?|Description|Documentation"));
     return options;
+  }
+
+  static Hardening hardening(Machine machine, String name) throws IOException {
+    ListMultimap<String, String> lines = ArrayListMultimap.create();
+    for (String path : files(machine, name)) {
+      assignments(machine.text(path).orElse(""))
+          .forEach(line -> lines.put(line.getKey(), line.getValue()));
+    }
+    return new Hardening(Multimaps.asMap(lines));
   }
 
   /** Returns the working directory that the unit has without automatic repair. */

@@ -3,6 +3,7 @@ package io.lodestone.restore.machine.systemd;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
@@ -20,9 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -144,6 +147,23 @@ public record UnitInstaller(Machine machine, String unit, String command, Option
             UnitFile.options(machine, unit), name -> !name.matches("[A-Z\\d_]+|[a-z].*"));
   }
 
+  /** The machine's own unit keeps what it sets, and nothing may hide etcd's program. */
+  @Override
+  public Hardening applicable(Hardening old) throws IOException {
+    Set<String> omitted = new HashSet<>(UnitFile.hardening(machine, unit).options().keySet());
+    if (programPath().matches("/(home|root|run/user)/.*")) {
+      omitted.add("ProtectHome");
+    }
+    if (programPath().matches("(/var)?/tmp/.*")) {
+      omitted.add("PrivateTmp");
+    }
+    return old.without(omitted::contains);
+  }
+
+  private String programPath() {
+    return "/" + machine.root().relativize(program());
+  }
+
   @Override
   public void requireVacant(String name) throws IOException {
     for (Path path :
@@ -173,7 +193,8 @@ public record UnitInstaller(Machine machine, String unit, String command, Option
   }
 
   @Override
-  public void install(String name, Map<String, String> variables, Map<String, String> files)
+  public void install(
+      String name, Map<String, String> variables, Map<String, String> files, Hardening old)
       throws IOException, InterruptedException {
     if (!isInstalled()) {
       service().stop(machine);
@@ -181,7 +202,7 @@ public record UnitInstaller(Machine machine, String unit, String command, Option
         new SystemUsers(machine).createUser(user.get());
       }
       writeFiles(files);
-      writeSettings(variables);
+      writeSettings(variables, hardeningText(applicable(old), name));
     }
     String data = MemberInstaller.dataDirectory(name);
     if (!new InstallationFinder(machine).find(Optional.of(unit)).dataDirectory().equals(data)) {
@@ -213,15 +234,33 @@ public record UnitInstaller(Machine machine, String unit, String command, Option
   }
 
   /** The drop-in comes last, since it shows that all else is in place. */
-  private void writeSettings(Map<String, String> variables) throws IOException {
-    String etcd = "/" + machine.root().relativize(program());
+  private void writeSettings(Map<String, String> variables, String hardening) throws IOException {
+    String etcd = programPath();
     StringBuilder text = new StringBuilder();
     new TreeMap<>(variables).forEach((name, value) -> text.append(assignment(name, value)));
     RootFiles.write(machine.resolve(VARIABLES), text.toString(), RootFiles.PUBLIC);
     if (lacksUnit()) {
       RootFiles.write(unitFile(), UNIT.formatted(OWN_USER, etcd, OPEN_FILES), RootFiles.PUBLIC);
     }
-    RootFiles.write(dropIn(), DROP_IN.formatted(VARIABLES, etcd), RootFiles.PUBLIC);
+    RootFiles.write(dropIn(), DROP_IN.formatted(VARIABLES, etcd) + hardening, RootFiles.PUBLIC);
+  }
+
+  /**
+   * Adds what the new member needs, since the old one may have had other paths and another type.
+   */
+  private static String hardeningText(Hardening hardening, String member) {
+    StringBuilder text = new StringBuilder();
+    new TreeMap<>(hardening.options())
+        .forEach((name, values) -> values.forEach(value -> text.append(name + "=" + value + "\n")));
+    if (hardening.last("ProtectSystem").equals("strict")) {
+      // A recovery or a repair replaces the data directory, so this names the one above it.
+      text.append(
+          "ReadWritePaths=-" + Path.of(MemberInstaller.dataDirectory(member)).getParent() + "\n");
+    }
+    if (!hardening.last("RestrictAddressFamilies").isEmpty()) {
+      text.append("RestrictAddressFamilies=AF_UNIX\n"); // etcd tells systemd that it is ready
+    }
+    return text.isEmpty() ? "" : "# The hardening of the old member's unit.\n" + text;
   }
 
   private static String assignment(String name, String value) {
