@@ -52,7 +52,8 @@
  *   <li><b>Read a prefix or kine.</b> {@link PrefixSource}, {@link PrefixSnapshotSource}, {@link
  *       KineSource}. Internal: {@code PrefixStream}, {@code PrefixSnapshotReader}, {@code Kine}.
  *   <li><b>Examine a cluster.</b> {@link QuorumProbe}, {@link CompactionProbe}, {@link
- *       DivergenceProbe}, {@link CommonRevision}, {@link KeysWithoutLease}, {@link MetricsScraper}.
+ *       DivergenceProbe}, {@link CommonRevision}, {@link LeaseReader}, {@link KeysWithoutLease},
+ *       {@link MetricsScraper}.
  *   <li><b>Control replicas and proxies.</b> {@link ReplicaControl}, {@link ReplicaState}, {@link
  *       ProxyAdminClient}.
  * </ul>

@@ -2,7 +2,6 @@ package io.lodestone.compare;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
-import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.CommonRevision;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -238,7 +236,7 @@ public final class ClusterComparison {
     return keys.with(nonKeyDifferences());
   }
 
-  private List<String> nonKeyDifferences() {
+  private List<String> nonKeyDifferences() throws InterruptedException {
     List<String> besides =
         new ArrayList<>(new LeaseComparison(source.cluster(), destination.cluster()).differences());
     besides.addAll(users());
@@ -328,40 +326,5 @@ public final class ClusterComparison {
         side.memberId(endpoint),
         Math.max(revision, member.revision()),
         workDirectory);
-  }
-
-  /**
-   * Compares the leases of both sides: their ids and granted TTLs. Which keys they have is part of
-   * the keyspace. Makes one call for each lease and side.
-   */
-  private static final class LeaseComparison {
-    private static final int MOST = 20;
-
-    private final EtcdConnection source;
-    private final EtcdConnection destination;
-
-    LeaseComparison(EtcdConnection source, EtcdConnection destination) {
-      this.source = source;
-      this.destination = destination;
-    }
-
-    /** The first differences, in words. A lease that ends meanwhile is not one. */
-    List<String> differences() {
-      Set<LeaseId> all = new TreeSet<>(source.leases());
-      all.addAll(destination.leases());
-      List<String> differences = new ArrayList<>();
-      for (LeaseId lease : all) {
-        OptionalLong theirs = source.grantedTtlSeconds(lease);
-        OptionalLong ours = destination.grantedTtlSeconds(lease);
-        if (!theirs.equals(ours) && differences.size() < MOST) {
-          differences.add("lease " + lease + ": " + spoken(theirs) + " / " + spoken(ours));
-        }
-      }
-      return differences;
-    }
-
-    private static String spoken(OptionalLong ttlSeconds) {
-      return ttlSeconds.isPresent() ? ttlSeconds.getAsLong() + " s" : "none";
-    }
   }
 }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ComparisonResult.Proof;
@@ -49,6 +52,33 @@ final class ClusterComparisonTest {
       assertThat(stuck.revision()).isEqualTo(2);
       assertThat(stuck.lastRevision()).isEqualTo(3);
       assertThat(stuck.nonKeyDifferences()).hasSize(1);
+    }
+  }
+
+  private static void grant(EtcdConnection cluster, long id, long ttlSeconds) {
+    cluster.write(
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build());
+  }
+
+  @Test
+  void namesDifferingLeasesOfEveryBatch() throws Exception {
+    try (EtcdCluster one = start("one");
+        EtcdCluster other = start("other");
+        EtcdConnection source = connect(one);
+        EtcdConnection destination = connect(other)) {
+      for (long id = 2; id <= 250; id++) {
+        grant(source, id, 600);
+        grant(destination, id, id == 240 ? 700 : 600);
+      }
+      grant(source, 1, 600);
+      grant(destination, 251, 600);
+
+      assertThat(new LeaseComparison(source, destination).differences())
+          .containsExactly(
+              "lease " + new LeaseId(1) + ": 600 s / none",
+              "lease " + new LeaseId(240) + ": 600 s / 700 s",
+              "lease " + new LeaseId(251) + ": none / 600 s");
     }
   }
 

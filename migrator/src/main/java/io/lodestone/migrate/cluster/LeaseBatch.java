@@ -14,8 +14,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Makes one blocking call for each of many leases, concurrently, so that round trips do not add up.
- * Stateless.
+ * Runs blocking work for each of many leases, concurrently, so that round trips do not add up. To
+ * read TTLs only, use {@link io.lodestone.client.LeaseReader}. Stateless.
  */
 public final class LeaseBatch {
   private static final int THREADS = 64;

@@ -1,6 +1,8 @@
 package io.lodestone.migrate.cluster;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
@@ -16,6 +18,7 @@ import io.lodestone.api.etcdserverpb.MemberListResponse;
 import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.LeaseReader;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.migrate.fence.AlarmFence;
@@ -141,12 +144,12 @@ public final class RemoteCluster implements Cluster {
 
   @Override
   public Map<LeaseId, LeaseTtl> describe(Set<LeaseId> leases) {
-    return Interrupts.call(() -> LeaseBatch.map(leases, this::describe));
-  }
-
-  private LeaseTtl describe(LeaseId lease) {
-    return LeaseTtls.of(calls.describe(lease))
-        .orElseThrow(() -> new StoreException(ErrorCode.LEADER_CHANGED));
+    return ImmutableMap.copyOf(
+        Maps.transformValues(
+            Interrupts.call(() -> new LeaseReader(connection).readWithKeys(leases)),
+            answer ->
+                LeaseTtls.of(answer)
+                    .orElseThrow(() -> new StoreException(ErrorCode.LEADER_CHANGED))));
   }
 
   @Override

@@ -2,9 +2,9 @@ package io.lodestone.migrate.lateseed;
 
 import com.google.common.collect.Sets;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.migrate.cluster.LeaseBatch;
-import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.client.LeaseReader;
 import io.lodestone.migrate.follow.RevisionReceiver;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -13,7 +13,6 @@ import io.lodestone.revisions.StreamItem.LeaseState;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -43,12 +42,11 @@ final class LeaseCompletion implements RevisionReceiver {
 
   /** Call it when the source is fenced, and its last revision is written. */
   void addMissing(EtcdConnection source) throws IOException, InterruptedException {
-    for (Map.Entry<LeaseId, OptionalLong> lease :
-        LeaseBatch.map(
-                Sets.difference(source.leases(), written), new LeaseCalls(source)::grantedTtl)
-            .entrySet()) {
-      if (lease.getValue().isPresent()) {
-        long ttl = lease.getValue().getAsLong();
+    for (Map.Entry<LeaseId, LeaseTimeToLiveResponse> lease :
+        new LeaseReader(source).read(Sets.difference(source.leases(), written)).entrySet()) {
+      // Behind the fence, a lease that has run out still has its keys.
+      long ttl = lease.getValue().getGrantedTTL();
+      if (ttl > 0) {
         accept(new LeaseState(lease.getKey(), ttl, ttl));
       }
     }

@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.LeaseReader;
 import io.lodestone.migrate.PreflightCheck;
-import io.lodestone.migrate.cluster.LeaseBatch;
-import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.util.List;
@@ -34,14 +33,13 @@ final class PatroniCheck {
     if (leases.size() > MOST_LEASES) {
       return Optional.of(warning("the source has too many leases to tell whether Patroni uses it"));
     }
-    LeaseCalls calls = new LeaseCalls(source);
     List<String> locks =
-        LeaseBatch.map(leases, lease -> leaderKey(calls.describe(lease).getKeysList()))
-            .values()
-            .stream()
-            .flatMap(Optional::stream)
-            .sorted()
-            .toList();
+        new LeaseReader(source)
+            .readWithKeys(leases).values().stream()
+                .map(lease -> leaderKey(lease.getKeysList()))
+                .flatMap(Optional::stream)
+                .sorted()
+                .toList();
     String others = locks.size() > 1 ? " and " + (locks.size() - 1) + " more" : "";
     return locks.stream()
         .findFirst()

@@ -1,9 +1,10 @@
 package io.lodestone.migrate.rollback;
 
+import com.google.common.collect.Maps;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.migrate.cluster.LeaseBatch;
+import io.lodestone.client.LeaseReader;
 import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.migrate.lockstep.GrantedTtls;
 import java.util.Map;
@@ -21,17 +22,21 @@ final class ReplayTtls implements GrantedTtls {
   private static final long SHORT_TTL_SECONDS = 10;
 
   private final LeaseCalls destination;
+  private final LeaseReader reader;
   private final Set<LeaseId> expired = ConcurrentHashMap.newKeySet();
-  private volatile Map<LeaseId, OptionalLong> prefetched = Map.of();
+  private volatile Map<LeaseId, Long> prefetched = Map.of();
   private volatile Set<LeaseId> listed = Set.of();
 
   ReplayTtls(EtcdConnection destination) {
     this.destination = new LeaseCalls(destination);
+    this.reader = new LeaseReader(destination);
   }
 
   /** Reads these leases' TTLs before writers wait. */
   void prefetch(Set<LeaseId> leases) throws InterruptedException {
-    prefetched = LeaseBatch.map(leases, destination::grantedTtl);
+    prefetched =
+        Map.copyOf(
+            Maps.transformValues(reader.read(leases), LeaseTimeToLiveResponse::getGrantedTTL));
   }
 
   /** Sets the leases that the fenced destination has. */
@@ -44,9 +49,9 @@ final class ReplayTtls implements GrantedTtls {
     if (!listed.contains(lease)) {
       return OptionalLong.empty();
     }
-    OptionalLong known = prefetched.getOrDefault(lease, OptionalLong.empty());
-    if (known.orElse(0) >= SHORT_TTL_SECONDS) {
-      return known;
+    long known = prefetched.getOrDefault(lease, 0L);
+    if (known >= SHORT_TTL_SECONDS) {
+      return OptionalLong.of(known);
     }
     LeaseTimeToLiveResponse now = destination.describe(lease);
     if (now.getTTL() < 0) {

@@ -12,11 +12,10 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.client.LeaseReader;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.migrate.HashTiming;
 import io.lodestone.migrate.cluster.FencedLog;
-import io.lodestone.migrate.cluster.LeaseBatch;
-import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.migrate.cluster.PeerFiles;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.lockstep.DivergedException;
@@ -167,8 +166,7 @@ final class ReverseReplication implements Recording {
   public Set<LeaseId> expiredLeases() throws InterruptedException {
     // An election at the destination may have revived them since.
     return Maps.filterValues(
-            LeaseBatch.map(ttls.expired(), new LeaseCalls(destination)::describe),
-            lease -> lease.getTTL() < 0)
+            new LeaseReader(destination).read(ttls.expired()), lease -> lease.getTTL() < 0)
         .keySet();
   }
 
