@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Stopwatch;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Consent;
 import io.lodestone.api.KeyRange;
@@ -13,12 +14,14 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
+import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.LeaseReader;
 import io.lodestone.migrate.copy.KeyCopy;
 import io.lodestone.migrate.copy.KeyCopyOptions;
 import io.lodestone.migrate.copy.KeyCopyReport;
@@ -32,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,6 +44,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -293,6 +298,36 @@ final class CopyTest {
       awaitEqual("leased/", "leased/");
       assertThat(copy.end().bases()).isOne();
     }
+  }
+
+  @Test
+  void renewsLeasesOfEarlierRunAndGrantsOnlyLostOnes() throws Exception {
+    long ttl = 600;
+    long[] leases = LongStream.range(0, 150).map(i -> grant(source, ttl)).toArray();
+    for (long lease : leases) {
+      put(source, "leased/" + lease, lease);
+    }
+    KeyCopyOptions options = once(options("leased/", "leased/"));
+    assertThat(new KeyCopy(options, report -> {}).run(Consent.NONE).result().puts()).isEqualTo(150);
+    destination.write(
+        LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(leases[7]).build());
+    await().atMost(TIMEOUT).until(() -> remainingTtls().getMax() < ttl - 3);
+    long raftIndex = destination.status(destination.endpoints().get(0)).getRaftIndex();
+    Stopwatch sinceRun = Stopwatch.createStarted();
+
+    assertThat(new KeyCopy(options, report -> {}).run(Consent.NONE).result().puts()).isOne();
+
+    assertThat(remainingTtls().getMin()).isGreaterThan(ttl - sinceRun.elapsed().toSeconds() - 2);
+    assertThat(contents(destination, "leased/")).isEqualTo(contents(source, "leased/"));
+    assertThat(destination.status(destination.endpoints().get(0)).getRaftIndex() - raftIndex)
+        .isLessThan(30);
+  }
+
+  private LongSummaryStatistics remainingTtls() throws InterruptedException {
+    return new LeaseReader(destination)
+        .read(destination.leases()).values().stream()
+            .mapToLong(LeaseTimeToLiveResponse::getTTL)
+            .summaryStatistics();
   }
 
   @Test

@@ -1,14 +1,17 @@
 package io.lodestone.migrate.copy;
 
-import io.lodestone.api.ErrorCode;
+import com.google.common.collect.Sets;
 import io.lodestone.api.LeaseId;
-import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
-import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.LeaseReader;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.migrate.cluster.LeaseBatch;
+import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.migrate.leases.LeaseKeepAlive;
 import java.util.HashSet;
-import java.util.OptionalLong;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +22,6 @@ import java.util.concurrent.TimeUnit;
  * without any keys. Confined to one thread; another thread sends the keepalives.
  */
 final class CopiedLeases implements AutoCloseable {
-  private static final long NONE = 0;
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final EtcdConnection source;
@@ -27,6 +29,10 @@ final class CopiedLeases implements AutoCloseable {
   private final RetryingCalls calls;
   private final LeaseKeepAlive keeper;
   private final Set<LeaseId> kept = new HashSet<>();
+
+  /** Kept leases that the destination has lost. They must be granted again. */
+  private final Set<LeaseId> lost = new HashSet<>();
+
   private long polledNanos = System.nanoTime();
 
   CopiedLeases(EtcdConnection source, EtcdConnection destination, RetryingCalls calls) {
@@ -42,25 +48,43 @@ final class CopiedLeases implements AutoCloseable {
   }
 
   /**
-   * The lease for a copied key: {@code lease} if it still exists at the source; otherwise none,
-   * since its keys are about to be deleted.
+   * Keeps alive the lease of a key that an earlier run has copied. The first renewal shows whether
+   * the destination still has it. False if it is known not to.
    */
-  long of(long lease) throws InterruptedException {
-    LeaseId id = new LeaseId(lease);
-    if (lease == NONE || kept.contains(id)) {
-      return lease;
+  boolean adopt(LeaseId lease) {
+    if (!lost.contains(lease) && kept.add(lease)) {
+      keeper.keep(lease);
     }
-    OptionalLong ttl = source.grantedTtlSeconds(id);
-    if (ttl.isEmpty()) {
-      return NONE;
-    }
-    LeaseGrantRequest grant =
-        LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttl.getAsLong()).build();
-    calls.insist(
-        ErrorCode.LEASE_EXISTS, () -> destination.write(LeaseGrpc.getLeaseGrantMethod(), grant));
-    kept.add(id);
-    keeper.keep(id, ttl.getAsLong());
-    return lease;
+    return kept.contains(lease);
+  }
+
+  /**
+   * Grants these leases at the destination, and keeps them alive. Returns those that the source no
+   * longer has.
+   */
+  Set<LeaseId> copy(Set<LeaseId> leases) throws InterruptedException {
+    Set<LeaseId> missing = Set.copyOf(Sets.difference(leases, kept));
+    Map<LeaseId, Long> ttls = new LeaseReader(source).grantedTtls(missing);
+    LeaseCalls grants = new LeaseCalls(destination);
+    LeaseBatch.forEach(
+        ttls.keySet(),
+        lease -> {
+          long ttl = Objects.requireNonNull(ttls.get(lease));
+          grants.grant(lease, ttl, calls);
+          keeper.keep(lease, ttl);
+        });
+    kept.addAll(ttls.keySet());
+    lost.removeAll(missing);
+    return Sets.difference(missing, ttls.keySet());
+  }
+
+  /**
+   * Waits until the leases that are due were renewed, so that they outlast this run. False if one
+   * of them has expired at the destination.
+   */
+  boolean awaitRenewals() throws InterruptedException {
+    keeper.awaitRenewals(calls.timeout());
+    return !noteLost();
   }
 
   /**
@@ -73,17 +97,16 @@ final class CopiedLeases implements AutoCloseable {
     }
     polledNanos = System.nanoTime();
     Set<LeaseId> live = calls.insist(source::leases);
-    boolean lapsed = false;
-    for (LeaseId lease : Set.copyOf(kept)) {
-      if (!live.contains(lease)) {
-        keeper.drop(lease);
-        kept.remove(lease);
-      } else if (!keeper.keeps(lease)) {
-        kept.remove(lease);
-        lapsed = true;
-      }
-    }
-    return lapsed;
+    List<LeaseId> ended = List.copyOf(Sets.difference(kept, live));
+    ended.forEach(keeper::drop);
+    ended.forEach(kept::remove);
+    lost.retainAll(live);
+    return noteLost();
+  }
+
+  private boolean noteLost() {
+    kept.stream().filter(lease -> !keeper.keeps(lease)).forEach(lost::add);
+    return kept.removeAll(lost);
   }
 
   @Override

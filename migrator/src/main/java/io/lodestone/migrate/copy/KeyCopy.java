@@ -124,10 +124,11 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
           if (compare) {
             compare();
           }
-          if (options.once()) {
+          if (!options.once()) {
+            compare = !stopped && follow();
+          } else if (stopped || leases.awaitRenewals()) {
             break;
           }
-          compare = !stopped && follow();
         }
         return report();
       }
@@ -169,7 +170,7 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
     requireApart();
     writes =
         CheckpointedWrites.claim(destination, calls, checkpointKey, fresh, this::requireNoLoss);
-    batcher = new TxnBatcher(writes, options.maxTxnOps());
+    batcher = new TxnBatcher(writes, leases, options.maxTxnOps());
   }
 
   /** Fails if a first run would destroy keys of the destination, and that is not allowed. */
@@ -206,10 +207,6 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
     return !writes.checkpoint().complete() || writes.checkpoint().leases();
   }
 
-  private long leaseOf(long lease) throws InterruptedException {
-    return options.leases() ? leases.of(lease) : 0;
-  }
-
   private void compare() throws InterruptedException {
     awaited = Optional.of("the keys to be compared and copied");
     while (!stopped) {
@@ -219,8 +216,7 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
         sourceRevision = here.revision();
         writes.apply(List.of(), writes.checkpoint().at(here.revision(), false, true));
         KeyPages there = KeyPages.moving(destination, calls, options.mapping().there());
-        Reconciliation reconciliation =
-            new Reconciliation(options.mapping(), checkpointKey, this::leaseOf, batcher);
+        Reconciliation reconciliation = new Reconciliation(options, checkpointKey, leases, batcher);
         bases++;
         if (reconciliation.run(here, there, this::tellAndHeed)) {
           batcher.flush(writes.checkpoint().at(here.revision(), true, leases.inUse()));
@@ -246,8 +242,7 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
   private boolean follow() throws InterruptedException {
     batcher.discard();
     CopyCheckpoint reached = writes.checkpoint();
-    WatchReplication replication =
-        new WatchReplication(options.mapping(), checkpointKey, this::leaseOf, batcher, reached);
+    WatchReplication replication = new WatchReplication(options, checkpointKey, batcher, reached);
     Endpoint endpoint = source.endpoints().get(member % source.endpoints().size());
     awaited = Optional.of("a watch at " + endpoint);
     try (KeyspaceWatch watch =

@@ -1,6 +1,7 @@
 package io.lodestone.migrate.copy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.compare.KeyPages;
@@ -17,19 +18,16 @@ final class Reconciliation {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 
+  private final KeyCopyOptions options;
   private final KeyMapping mapping;
   private final ByteString checkpointKey;
-  private final LeaseMapping leases;
+  private final CopiedLeases leases;
   private final TxnBatcher batcher;
 
-  /** The lease that a copied key gets, 0 for none. */
-  interface LeaseMapping {
-    long of(long lease) throws InterruptedException;
-  }
-
   Reconciliation(
-      KeyMapping mapping, ByteString checkpointKey, LeaseMapping leases, TxnBatcher batcher) {
-    this.mapping = mapping;
+      KeyCopyOptions options, ByteString checkpointKey, CopiedLeases leases, TxnBatcher batcher) {
+    this.options = options;
+    this.mapping = options.mapping();
     this.checkpointKey = checkpointKey;
     this.leases = leases;
     this.batcher = batcher;
@@ -76,11 +74,12 @@ final class Reconciliation {
 
   private void put(KeyValue wanted, Optional<KeyValue> found) throws InterruptedException {
     ByteString key = mapping.there(wanted.getKey());
-    long lease = leases.of(wanted.getLease());
+    long lease = options.leases() ? wanted.getLease() : 0;
     boolean equal =
         found.isPresent()
             && found.get().getValue().equals(wanted.getValue())
-            && found.get().getLease() == lease;
+            && found.get().getLease() == lease
+            && (lease == 0 || leases.adopt(new LeaseId(lease)));
     if (!equal && !key.equals(checkpointKey)) {
       batcher.put(
           PutRequest.newBuilder().setKey(key).setValue(wanted.getValue()).setLease(lease).build());

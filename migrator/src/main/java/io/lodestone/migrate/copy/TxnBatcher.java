@@ -1,6 +1,7 @@
 package io.lodestone.migrate.copy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RequestOp;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Packs the puts and deletions of a {@link KeyCopy} into as few transactions as the destination's
@@ -18,6 +20,7 @@ final class TxnBatcher {
   private static final int MAX_BYTES = 512 << 10;
 
   private final CheckpointedWrites writes;
+  private final CopiedLeases leases;
   private final int maxOperations;
   private final List<RequestOp> operations = new ArrayList<>();
   private final Set<ByteString> keys = new HashSet<>();
@@ -29,8 +32,9 @@ final class TxnBatcher {
    * @param maxTxnOps the destination's limit of operations in a transaction; one of them writes the
    *     checkpoint
    */
-  TxnBatcher(CheckpointedWrites writes, int maxTxnOps) {
+  TxnBatcher(CheckpointedWrites writes, CopiedLeases leases, int maxTxnOps) {
     this.writes = writes;
+    this.leases = leases;
     this.maxOperations = maxTxnOps - 1;
   }
 
@@ -80,10 +84,30 @@ final class TxnBatcher {
     bytes += size;
   }
 
-  /** Writes the operations that were added, with {@code next} as the checkpoint. */
+  /**
+   * Copies the leases of the operations that were added, and then writes these, with {@code next}
+   * as the checkpoint.
+   */
   void flush(CopyCheckpoint next) throws InterruptedException {
-    writes.apply(operations, next);
+    Set<LeaseId> ended =
+        leases.copy(
+            operations.stream()
+                .map(TxnBatcher::leaseOf)
+                .filter(lease -> lease.value() != 0)
+                .collect(Collectors.toSet()));
+    // The source is about to delete the keys of an ended lease, and the copy follows.
+    operations.replaceAll(put -> ended.contains(leaseOf(put)) ? withoutLease(put) : put);
+    writes.apply(
+        operations, next.at(next.revision(), next.complete(), next.leases() || leases.inUse()));
     discard();
+  }
+
+  private static LeaseId leaseOf(RequestOp operation) {
+    return new LeaseId(operation.getRequestPut().getLease());
+  }
+
+  private static RequestOp withoutLease(RequestOp put) {
+    return put.toBuilder().setRequestPut(put.getRequestPut().toBuilder().clearLease()).build();
   }
 
   /** Drops operations that were added and not written. Their changes will be read again. */

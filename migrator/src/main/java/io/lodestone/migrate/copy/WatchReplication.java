@@ -5,7 +5,6 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
 import io.lodestone.api.mvccpb.Event;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.migrate.copy.Reconciliation.LeaseMapping;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,9 +14,9 @@ import java.util.List;
  * limits are too low for that, they go into several. Confined to one thread.
  */
 final class WatchReplication {
+  private final KeyCopyOptions options;
   private final KeyMapping mapping;
   private final ByteString checkpointKey;
-  private final LeaseMapping leases;
   private final TxnBatcher batcher;
   private CopyCheckpoint reached;
 
@@ -25,14 +24,13 @@ final class WatchReplication {
    * @param reached the destination's checkpoint
    */
   WatchReplication(
-      KeyMapping mapping,
+      KeyCopyOptions options,
       ByteString checkpointKey,
-      LeaseMapping leases,
       TxnBatcher batcher,
       CopyCheckpoint reached) {
-    this.mapping = mapping;
+    this.options = options;
+    this.mapping = options.mapping();
     this.checkpointKey = checkpointKey;
-    this.leases = leases;
     this.batcher = batcher;
     this.reached = reached;
   }
@@ -82,7 +80,7 @@ final class WatchReplication {
             PutRequest.newBuilder()
                 .setKey(key)
                 .setValue(kv.getValue())
-                .setLease(leases.of(kv.getLease()))
+                .setLease(options.leases() ? kv.getLease() : 0)
                 .build());
       }
     }

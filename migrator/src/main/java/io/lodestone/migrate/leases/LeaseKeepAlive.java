@@ -125,6 +125,15 @@ public final class LeaseKeepAlive implements AutoCloseable {
     return renewals.containsKey(lease);
   }
 
+  /** Waits for the answers to all renewals that are due now, but at most for {@code timeout}. */
+  public void awaitRenewals(Duration timeout) throws InterruptedException {
+    long begin = now();
+    while (now() - begin < timeout.toMillis()
+        && renewals.values().stream().anyMatch(renewal -> renewal.dueMillis() <= begin)) {
+      TimeUnit.MILLISECONDS.sleep(TICK.toMillis() / 4);
+    }
+  }
+
   private void followLeader() {
     boolean unused = !renewals.isEmpty() && calls.findLeader();
   }
