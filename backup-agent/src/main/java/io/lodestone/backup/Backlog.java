@@ -148,7 +148,7 @@ public final class Backlog implements AutoCloseable {
   /** The backup compares users and roles with its base when it continues. */
   private RevisionSource changes(EtcdConnection members, Optional<LeaseId> ignored) {
     RevisionSource all = ChangeSources.of(members, prefix, follow, clock, Optional.of(() -> {}));
-    return ignored.isPresent() ? new LeaseFilteringSource(all, ignored.get()) : all;
+    return new LeaseFilteringSource(all, ignored);
   }
 
   JournalLocation location() {

@@ -642,7 +642,7 @@ public final class Backup implements Operation<Plan, BackupReport> {
         prefix,
         filteredSource(cluster),
         stopCondition == StopCondition.FOLLOW
-            ? Optional.of(withoutIgnoredLease(snapshots(cluster)))
+            ? Optional.of(withFilteredLeases(snapshots(cluster)))
             : Optional.empty(),
         stopCondition != StopCondition.FOLLOW && prefix.isEmpty() && ignoredLease.isEmpty()
             ? Optional.of(overlapped)
@@ -652,11 +652,11 @@ public final class Backup implements Operation<Plan, BackupReport> {
   }
 
   private RevisionSource filteredSource(EtcdConnection cluster) {
-    return withoutIgnoredLease(new DeferredSource(() -> source(cluster)));
+    return withFilteredLeases(new DeferredSource(() -> source(cluster)));
   }
 
-  private RevisionSource withoutIgnoredLease(RevisionSource all) {
-    return ignoredLease.isPresent() ? new LeaseFilteringSource(all, ignoredLease.get()) : all;
+  private RevisionSource withFilteredLeases(RevisionSource all) {
+    return new LeaseFilteringSource(all, ignoredLease);
   }
 
   private RevisionSource source(EtcdConnection cluster) {

@@ -7,30 +7,37 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.LeaseGone;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.leases.LeaseRefreshFilter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Leaves the agent's own lease out of the source cluster's revision stream. This lease has no keys,
- * and does not belong in the backup. Immutable.
+ * Leaves out of the source cluster's revision stream what a backup does not need of leases: most
+ * refreshed TTLs, and the agent's own lease, which has no keys. Immutable.
  */
-record LeaseFilteringSource(RevisionSource source, LeaseId own) implements RevisionSource {
+record LeaseFilteringSource(RevisionSource source, Optional<LeaseId> own)
+    implements RevisionSource {
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException, InterruptedException {
-    return new Filtered(source.openAtBase(reason), own);
+    return filtered(source.openAtBase(reason), List.of());
   }
 
   @Override
   public RevisionStream openAfter(long revision) throws IOException, InterruptedException {
-    return new Filtered(source.openAfter(revision), own);
+    return filtered(source.openAfter(revision), List.of());
   }
 
   @Override
   public RevisionStream openAfter(long revision, Collection<LeaseId> leases)
       throws IOException, InterruptedException {
-    return new Filtered(source.openAfter(revision, leases), own);
+    return filtered(source.openAfter(revision, leases), leases);
+  }
+
+  private RevisionStream filtered(RevisionStream all, Collection<LeaseId> known) {
+    return new LeaseRefreshFilter(own.isPresent() ? new Filtered(all, own.get()) : all, known);
   }
 
   private record Filtered(RevisionStream stream, LeaseId own) implements RevisionStream {

@@ -91,6 +91,10 @@ final class StoredFormatsTest {
 
   /** Holds what it has to, users included, and takes writes. */
   private static void assertServes(Path dataDir, State expected) throws Exception {
+    assertServes(dataDir, expected, 1);
+  }
+
+  private static void assertServes(Path dataDir, State expected, int leases) throws Exception {
     try (EmbeddedStore store = EmbeddedStore.builder().dataDir(dataDir).start();
         EtcdConnection client = EtcdConnection.open(ClientOptions.of(store.target()))) {
       assertThat(State.of(client)).isEqualTo(expected);
@@ -99,7 +103,7 @@ final class StoredFormatsTest {
                   .read(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
                   .getUsersList())
           .containsExactly("ann");
-      assertThat(client.leases()).hasSize(1);
+      assertThat(client.leases()).hasSize(leases);
       put(client, "new");
     }
   }
@@ -174,6 +178,23 @@ final class StoredFormatsTest {
     assertThat(
             run(keys, "backup", "export", "--raw", "--prefix", "key/", "--repository", repository))
         .isEqualTo(Files.readString(stored.resolve("export")));
+  }
+
+  /** A synthesized base takes its leases from the table, which a merged span has to keep. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void readsLeaseTable(int objectVersion) throws Exception {
+    Path stored = unpack("lease-table-" + objectVersion + ".zip");
+    List<String> repository = List.of("--repository", stored.resolve("repository").toString());
+    run(repository, "backup", "verify");
+    run(repository, "backup", "compact");
+    run(repository, "backup", "synthesize");
+    Path restored = folder.resolve("restored");
+    run(repository, "restore", "--bump-revision=0", "--store-dir", restored.toString());
+    assertServes(
+        restored,
+        State.read(stored.resolve("state")),
+        Integer.parseInt(Files.readString(stored.resolve("leases")).strip()));
   }
 
   /** Its agent followed a migration, the rollback and a second migration, and missed the fence. */

@@ -326,7 +326,7 @@ public final class BaseDraft implements AutoCloseable {
                 end.at(),
                 Math.max(compaction.scheduled(), end.compactScheduled()),
                 compaction.finished()),
-            new LeaseCheckpointRef(entry, List.of(), Optional.empty()),
+            new LeaseCheckpointRef(entry, List.of()),
             Optional.empty(),
             Optional.of(BaseHeaderFields.of(first, set.previousBaseSeq(), counts)),
             Optional.empty()));

@@ -177,7 +177,7 @@ public final class FencedLogWriter {
                 .orElse(LogState.NOWHERE),
             FrameStatistics.NONE,
             List.of(),
-            new LeaseCheckpointRef(trail.checkpointSeq(), trail.changedSeqs(), Optional.empty()),
+            trail.withoutTable(),
             Optional.empty(),
             Optional.empty(),
             Optional.of(claim),

@@ -15,7 +15,6 @@ import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
 import io.lodestone.repository.format.EntryHeader.Kind;
-import io.lodestone.repository.format.LeaseCheckpointRef;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.SealedObject;
@@ -49,7 +48,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
@@ -310,7 +308,7 @@ public final class RepositoryWriter implements RevisionSink {
             new Facts(
                 Kind.END,
                 state,
-                plain(leases.trail()),
+                leases.trail(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(next.toString()))));
@@ -320,17 +318,13 @@ public final class RepositoryWriter implements RevisionSink {
     nextSeq = 2;
   }
 
-  private static LeaseCheckpointRef plain(LeaseCheckpointRef trail) {
-    return new LeaseCheckpointRef(trail.checkpointSeq(), trail.changedSeqs(), Optional.empty());
-  }
-
   private void acceptBaseItem(BaseEntryBuilder entry, StreamItem item)
       throws IOException, InterruptedException {
+    leases.take(item);
     if (item instanceof Complete mark) {
       finishBase(entry, mark);
       return;
     }
-    leases.take(item);
     entry.add(item);
   }
 
@@ -566,8 +560,8 @@ public final class RepositoryWriter implements RevisionSink {
                 ofSnapshot ->
                     filled.start().prefix().isPresent()
                         ? ofSnapshot
-                        : draftLeases.merge(leases.live(), ofSnapshot))
-            .orElseGet(() -> List.copyOf(new TreeMap<>(leases.live()).values()));
+                        : draftLeases.merge(leases.current(), ofSnapshot))
+            .orElseGet(leases::current);
     CommitOperation.Append append = filled.finish(live);
     steps.add(append);
     state = append.facts().state();
@@ -626,7 +620,7 @@ public final class RepositoryWriter implements RevisionSink {
     }
     BaseSynthesis synthesis =
         new BaseSynthesis(logWriter.log(), state, logWriter.last().seq(), spoolDirectory);
-    synthesis.emitTo(this::accept, List.copyOf(new TreeMap<>(leases.live()).values()));
+    synthesis.emitTo(this::accept, leases.current());
     boolean proved = false;
     try {
       synthesis.prove(readBack());

@@ -187,7 +187,7 @@ public final class ClusterStatePoller implements Runnable {
         .ifPresent(revision -> polled.compacted(epoch, revision, connection.revision()));
   }
 
-  private void leases() {
+  private void leases() throws InterruptedException {
     long epoch;
     synchronized (lock) {
       epoch = leaseEpoch;

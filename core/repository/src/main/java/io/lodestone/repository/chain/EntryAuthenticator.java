@@ -5,7 +5,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.FrameStatistics;
-import io.lodestone.repository.format.LeaseCheckpointRef;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
@@ -145,13 +144,8 @@ final class EntryAuthenticator {
   }
 
   private static boolean repeats(EntryHeader marker, EntryHeader before) {
-    LeaseCheckpointRef leases = before.leases();
     return marker.state().equals(before.state())
-        && marker
-            .leases()
-            .equals(
-                new LeaseCheckpointRef(
-                    leases.checkpointSeq(), leases.changedSeqs(), Optional.empty()));
+        && marker.leases().equals(before.leases().withoutTable());
   }
 
   /** The entry that this one links to; empty if that is damaged, or if another has its place. */

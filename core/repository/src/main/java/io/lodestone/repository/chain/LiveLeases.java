@@ -1,21 +1,25 @@
 package io.lodestone.repository.chain;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.lodestone.api.LeaseId;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.LeaseCheckpointRef;
-import io.lodestone.repository.format.LeaseCheckpointRef.LeaseFacts;
 import io.lodestone.repository.format.OpenedObject;
+import io.lodestone.repository.format.PackedLeases;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.LeaseGone;
 import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.leases.LeaseCountdowns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Tracks which leases are live at the current position in a backup log. Each item that is read or
@@ -23,10 +27,9 @@ import java.util.TreeMap;
  * them without reading the whole log (see {@link LeaseCheckpointRef}). Confined to one thread.
  */
 public final class LiveLeases {
-  private static final int TRAIL_LIMIT = 64;
-  private static final int TABLE_LIMIT = 50_000;
+  private static final int TRAIL_STEP = 64;
 
-  private final TreeMap<LeaseId, LeaseState> live = new TreeMap<>();
+  private final LeaseCountdowns live = new LeaseCountdowns();
   private LeaseCheckpointRef trail = LeaseCheckpointRef.NONE;
   private boolean changed;
 
@@ -36,12 +39,17 @@ public final class LiveLeases {
     LeaseCheckpointRef trail = last.leases();
     if (trail.checkpointSeq() > 0) {
       long known = table.loadCheckpoint(log, log.read(trail.checkpointSeq()));
-      for (long seq : trail.changedSeqs()) {
-        known = seq > known ? table.replay(log, log.read(seq)) : known;
+      ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
+      RangeSet<Long> runs = TreeRangeSet.create();
+      trail.changedSeqs().forEach(seq -> runs.add(Range.closedOpen(seq, seq + 1)));
+      for (Range<Long> run : runs.asRanges()) {
+        long end = run.upperEndpoint() - 1;
+        while (known < end) {
+          known = table.replay(log, entries.forward(Math.max(known + 1, run.lowerEndpoint()), end));
+        }
       }
     }
-    table.trail =
-        new LeaseCheckpointRef(trail.checkpointSeq(), trail.changedSeqs(), Optional.empty());
+    table.trail = trail.withoutTable();
     table.changed = false;
     return table;
   }
@@ -55,12 +63,10 @@ public final class LiveLeases {
     if (header.kind() == Kind.BASE) {
       return replay(log, entry);
     }
-    List<LeaseFacts> table =
-        header
-            .leases()
-            .table()
-            .orElseThrow(() -> entry.badHeader("it should contain the lease table, but does not"));
-    table.forEach(lease -> take(state(lease)));
+    if (!header.leases().hasTable()) {
+      throw entry.badHeader("it should contain the lease table, but does not");
+    }
+    header.leases().readTable(log.names().entry(header.seq()), this::take);
     return header.span().isPresent() ? replay(log, entry) : header.seq();
   }
 
@@ -80,15 +86,10 @@ public final class LiveLeases {
     return entry.header().seq();
   }
 
-  /** Takes any item; only those of leases make a difference. */
+  /** Takes any item; only those of leases and the times of marks make a difference. */
   public void take(StreamItem item) {
-    if (item instanceof LeaseState lease) {
-      live.put(lease.id(), lease);
-      changed = true;
-    } else if (item instanceof LeaseGone gone) {
-      live.remove(gone.id());
-      changed = true;
-    }
+    live.take(item);
+    changed |= item instanceof LeaseState || item instanceof LeaseGone;
   }
 
   /** Forgets all leases, since a base begins. */
@@ -96,8 +97,14 @@ public final class LiveLeases {
     live.clear();
   }
 
+  /** The leases as the log has recorded them. */
   public Map<LeaseId, LeaseState> live() {
-    return Map.copyOf(live);
+    return live.recorded().collect(Collectors.toUnmodifiableMap(LeaseState::id, lease -> lease));
+  }
+
+  /** The leases for a base at this position, with the TTLs that remain now, ordered by id. */
+  public List<LeaseState> current() {
+    return live.current().toList();
   }
 
   /** The current checkpoint reference. */
@@ -107,7 +114,7 @@ public final class LiveLeases {
 
   /** The checkpoint reference for the header of the BASE {@code seq}, whose items were taken. */
   public LeaseCheckpointRef atBase(long seq) {
-    trail = new LeaseCheckpointRef(seq, List.of(), Optional.empty());
+    trail = new LeaseCheckpointRef(seq, List.of());
     changed = false;
     return trail;
   }
@@ -120,27 +127,21 @@ public final class LiveLeases {
     changed = false;
     List<Long> changes = new ArrayList<>(trail.changedSeqs());
     changes.add(seq);
-    trail = new LeaseCheckpointRef(trail.checkpointSeq(), changes, Optional.empty());
-    if (changes.size() < TRAIL_LIMIT || live.size() > TABLE_LIMIT) {
-      return trail;
-    }
-    trail = new LeaseCheckpointRef(seq, List.of(), Optional.empty());
-    return new LeaseCheckpointRef(seq, List.of(), Optional.of(facts()));
+    Optional<PackedLeases> table =
+        isCheckpointDue(changes.size()) ? PackedLeases.of(live.current()) : Optional.empty();
+    LeaseCheckpointRef next =
+        table.isPresent()
+            ? new LeaseCheckpointRef(seq, List.of(), Optional.empty(), table)
+            : new LeaseCheckpointRef(trail.checkpointSeq(), changes);
+    trail = next.withoutTable();
+    return next;
   }
 
-  private List<LeaseFacts> facts() {
-    return live.values().stream()
-        .map(
-            lease ->
-                new LeaseFacts(
-                    Long.toHexString(lease.id().value()),
-                    lease.grantedTtlSeconds(),
-                    lease.remainingTtlSeconds()))
-        .toList();
-  }
-
-  private static LeaseState state(LeaseFacts lease) {
-    return new LeaseState(
-        new LeaseId(Long.parseUnsignedLong(lease.id(), 16)), lease.granted(), lease.remaining());
+  /**
+   * Every header repeats the trail, and a checkpoint has every lease. Both take about the same
+   * space if the trail is as long as the square root of the number of leases.
+   */
+  private boolean isCheckpointDue(long trailLength) {
+    return trailLength % TRAIL_STEP == 0 && trailLength * trailLength >= live.size();
   }
 }

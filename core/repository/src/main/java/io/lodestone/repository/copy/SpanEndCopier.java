@@ -15,7 +15,6 @@ import io.lodestone.repository.format.EntryHeader.First;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.FrameStatistics;
 import io.lodestone.repository.format.LeaseCheckpointRef;
-import io.lodestone.repository.format.LeaseCheckpointRef.LeaseFacts;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.SealedObject;
@@ -29,7 +28,6 @@ import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -66,7 +64,7 @@ final class SpanEndCopier {
         header(
             gone,
             Kind.EXPIRED,
-            new Beginning(end.seq() + 1, end.hash(), Optional.empty(), Optional.empty()),
+            new Beginning(end.seq() + 1, end.hash(), Optional.empty(), LeaseCheckpointRef.NONE),
             Content.NONE,
             Optional.of(known));
     return encoded(header, CompressedFrames.NONE);
@@ -74,7 +72,7 @@ final class SpanEndCopier {
 
   /** The first entry of a new span, and the header fields that depend on it. */
   private record Beginning(
-      long firstSeq, Sha256 previous, Optional<First> first, Optional<List<LeaseFacts>> table) {}
+      long firstSeq, Sha256 previous, Optional<First> first, LeaseCheckpointRef checkpoint) {}
 
   /**
    * Makes a span with the items of {@code span} after the end of the copy. When this returns, its
@@ -115,7 +113,7 @@ final class SpanEndCopier {
         end.seq() + 1,
         end.hash(),
         Optional.of(new First(first.revision(), first.at())),
-        inside ? trail.table() : Optional.empty());
+        inside ? trail : LeaseCheckpointRef.NONE);
   }
 
   /** The newest segment of the copy: merged entries begin with a segment, so there is one. */
@@ -126,8 +124,7 @@ final class SpanEndCopier {
     }
     to.requireExtensible(entry);
     EntryHeader header = entry.header();
-    return new Beginning(
-        header.firstSeq(), header.previous(), header.first(), header.leases().table());
+    return new Beginning(header.firstSeq(), header.previous(), header.first(), header.leases());
   }
 
   /** Items one after the other, from any source. */
@@ -211,7 +208,6 @@ final class SpanEndCopier {
       Content content,
       Optional<Instant> silentFrom) {
     Span span = complete.span().orElseThrow();
-    LeaseCheckpointRef trail = complete.leases();
     return new EntryHeader(
         kind,
         complete.lineage(),
@@ -221,7 +217,7 @@ final class SpanEndCopier {
         complete.state(),
         FrameStatistics.of(content.inline()),
         content.parts(),
-        new LeaseCheckpointRef(trail.checkpointSeq(), trail.changedSeqs(), beginning.table),
+        complete.leases().withTableOf(beginning.checkpoint),
         beginning.first,
         Optional.empty(),
         Optional.empty(),

@@ -26,7 +26,12 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
   static final int ENCRYPTED_VERSION = 3;
 
   /** Adds histories of the keys below a prefix. */
-  static final int NEWEST_VERSION = 4;
+  static final int PREFIX_VERSION = 4;
+
+  /** Adds compressed lease tables. */
+  static final int PACKED_LEASES_VERSION = 5;
+
+  static final int NEWEST_VERSION = PACKED_LEASES_VERSION;
 
   /** In an encrypted part, says that its entry is encrypted too. Earlier builds wrote 3. */
   static final int ENCRYPTED_ENTRY_VERSION = 4;
@@ -54,7 +59,10 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
 
   private static int version(EntryHeader header) {
     if (header.base().flatMap(BaseHeaderFields::prefix).isPresent()) {
-      return NEWEST_VERSION;
+      return PREFIX_VERSION;
+    }
+    if (header.leases().packedTable().isPresent()) {
+      return PACKED_LEASES_VERSION;
     }
     return header.span().isPresent() ? SPAN_VERSION : FIRST_VERSION;
   }

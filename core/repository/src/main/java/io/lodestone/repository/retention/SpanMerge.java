@@ -17,7 +17,6 @@ import io.lodestone.repository.format.EntryHeader.First;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.FrameStatistics;
 import io.lodestone.repository.format.LeaseCheckpointRef;
-import io.lodestone.repository.format.LeaseCheckpointRef.LeaseFacts;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
@@ -152,7 +151,7 @@ public final class SpanMerge {
   private boolean hasAuthenticHeaders(Run run) throws IOException {
     for (int i = 0; i < run.pieces.size(); i++) {
       EntryHeader piece = run.pieces.get(i);
-      if (i == 0 || i == run.pieces.size() - 1 || piece.leases().table().isPresent()) {
+      if (i == 0 || i == run.pieces.size() - 1 || piece.leases().hasTable()) {
         OpenedObject<EntryHeader> entry = log.read(piece.seq());
         if (!entry.header().equals(piece)) {
           return false;
@@ -258,10 +257,11 @@ public final class SpanMerge {
     EntryHeader begin = pieces.get(0);
     EntryHeader end = pieces.get(pieces.size() - 1);
     Optional<First> first = begin.first();
-    Optional<List<LeaseFacts>> table =
+    LeaseCheckpointRef checkpoint =
         pieces.stream()
-            .flatMap(piece -> piece.leases().table().stream())
-            .reduce((older, newer) -> newer);
+            .map(EntryHeader::leases)
+            .filter(LeaseCheckpointRef::hasTable)
+            .reduce(LeaseCheckpointRef.NONE, (older, newer) -> newer);
     return new EntryHeader(
         Kind.SEGMENT,
         end.lineage(),
@@ -271,7 +271,7 @@ public final class SpanMerge {
         end.state(),
         FrameStatistics.of(content.inline()),
         content.parts(),
-        new LeaseCheckpointRef(end.leases().checkpointSeq(), end.leases().changedSeqs(), table),
+        end.leases().withTableOf(checkpoint),
         first,
         Optional.empty(),
         Optional.empty(),

@@ -45,10 +45,11 @@ public final class DraftLeases {
   /**
    * The leases that the log has reported, and those of the snapshot that are not known to be gone.
    */
-  public List<LeaseState> merge(Map<LeaseId, LeaseState> logged, List<LeaseState> ofSnapshot) {
-    Map<LeaseId, LeaseState> merged = new TreeMap<>(logged);
-    merged.keySet().removeAll(unreported);
-    unreported.retainAll(logged.keySet());
+  public List<LeaseState> merge(List<LeaseState> logged, List<LeaseState> ofSnapshot) {
+    Map<LeaseId, LeaseState> merged = new TreeMap<>();
+    logged.forEach(lease -> merged.put(lease.id(), lease));
+    unreported.retainAll(merged.keySet());
+    unreported.forEach(merged::remove);
     for (LeaseState lease : ofSnapshot) {
       if (!goneSinceSnapshot.contains(lease.id())
           && merged.putIfAbsent(lease.id(), lease) == null) {

@@ -6,7 +6,6 @@ import io.lodestone.api.Revision;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
-import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.LeaseGone;
@@ -19,8 +18,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -30,7 +27,7 @@ import java.util.function.Consumer;
 /**
  * Passes a finite stream on, and adds to its end the leases that its keys lack. It takes each from
  * before the point (a poll can report the end of a lease ahead of the deletions), else from after
- * the point, else from {@link LeaseRules}.
+ * the point, else from {@link LeaseRules}. It also adds the remaining TTLs at the point.
  *
  * <p>What follows the point affects only TTLs, never which leases exist. Members are often restored
  * one by one from a backup that still grows, and they would diverge if their leases differed. So a
@@ -44,7 +41,7 @@ public final class LeaseRepairStream implements RevisionStream {
   private final LeaseLookup later;
   private final Consumer<String> warnings;
   private final LeasedKeys keys;
-  private final Map<LeaseId, LeaseState> live = new HashMap<>();
+  private final LeaseCountdowns live = new LeaseCountdowns();
   private final Deque<LeaseState> recentlyEnded = new ArrayDeque<>();
   private final Queue<StreamItem> appended = new ArrayDeque<>();
   private Optional<EntryCursor> keysToDrop = Optional.empty();
@@ -85,8 +82,11 @@ public final class LeaseRepairStream implements RevisionStream {
     }
     if (rules.dropLeasedKeys()) {
       keysToDrop = Optional.of(keys.entries());
-      live.keySet().forEach(id -> appended.add(new LeaseGone(id)));
+      live.recorded().forEach(lease -> appended.add(new LeaseGone(lease.id())));
     } else {
+      live.current()
+          .filter(lease -> !live.recorded(lease.id()).equals(Optional.of(lease)))
+          .forEach(appended::add);
       appendMissingLeases();
     }
     sourceEnded = true;
@@ -97,23 +97,20 @@ public final class LeaseRepairStream implements RevisionStream {
     keys.accept(item);
     if (item instanceof Complete mark) {
       point = mark;
-    } else if (item instanceof LeaseState lease) {
-      live.put(lease.id(), lease);
     } else if (item instanceof LeaseGone gone) {
-      Optional.ofNullable(live.remove(gone.id())).ifPresent(recentlyEnded::addFirst);
+      live.recorded(gone.id()).ifPresent(recentlyEnded::addFirst);
       if (recentlyEnded.size() > REMEMBERED_ENDS) {
         recentlyEnded.removeLast();
       }
-    } else if (item instanceof BaseStart) {
-      live.clear();
     }
+    live.take(item);
   }
 
   private void appendMissingLeases() throws IOException, InterruptedException {
     Set<LeaseId> missing = new TreeSet<>();
     for (EntryCursor entries = keys.entries(); entries.next(); ) {
       LeaseId id = LeasedKeys.leaseOf(entries);
-      if (!live.containsKey(id)) {
+      if (live.recorded(id).isEmpty()) {
         missing.add(id);
       }
     }
@@ -136,7 +133,6 @@ public final class LeaseRepairStream implements RevisionStream {
     for (LeaseState lease : candidates) {
       if (missing.remove(lease.id())) {
         appended.add(lease);
-        live.put(lease.id(), lease);
       }
     }
   }

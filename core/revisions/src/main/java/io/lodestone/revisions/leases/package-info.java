@@ -5,6 +5,9 @@
  *
  * <p>Start with {@link LeaseRepairStream}. For an earlier point, {@link LeaseHolders} decides which
  * leases end so that a lock keeps one holder, and {@link LeaseEndingStream} adds that to a stream.
+ *
+ * <p>{@link LeaseRefreshFilter} keeps remaining TTLs out of a backup if {@link LeaseCountdowns} can
+ * compute them.
  */
 @NullMarked
 package io.lodestone.revisions.leases;
