@@ -156,11 +156,9 @@ public final class BackupContents {
     return isComplete;
   }
 
-  /**
-   * Visits the keys of a range that differ between two revisions, in order. More than {@value
-   * StateDiff#MOST_AT_ONCE} keys come in portions, each in order.
-   */
+  /** Visits the keys of a range that differ between two revisions, in order. */
   public void diff(KeyRange keys, long from, long to, ChangeVisitor visitor) throws IOException {
-    new StateDiff(at(from).liveRows(keys), at(to).liveRows(keys)).visit(visitor);
+    BackupState before = at(from);
+    at(to).diff(before, keys, visitor);
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
@@ -8,6 +9,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.BackupContents.KeyVisitor;
 import io.lodestone.repository.BackupContents.RowVisitor;
 import io.lodestone.repository.detour.LineageReader;
+import io.lodestone.repository.format.KeyRanges;
 import io.lodestone.repository.lookup.KeyLookup;
 import io.lodestone.repository.lookup.KeyOverlay;
 import io.lodestone.repository.lookup.LiveRows;
@@ -15,6 +17,7 @@ import io.lodestone.repository.lookup.LiveRows.Cursor;
 import io.lodestone.repository.lookup.LiveRows.TombstoneAtCompact;
 import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.lookup.SelectedRows.Query;
+import io.lodestone.repository.lookup.StateDiff;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;
@@ -22,6 +25,7 @@ import io.lodestone.revisions.spill.EntryCursor;
 import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -148,9 +152,10 @@ public final class BackupState {
 
   private Optional<RevisionRecord> find(ByteString key, long toSeq) throws IOException {
     route.range.requireKept(KeyRange.single(key));
-    return new KeyLookup(route.index.log(), key, revision)
-        .find(route.baseSeq(), toSeq)
-        .filter(row -> !row.tombstone());
+    AtomicReference<Optional<RevisionRecord>> newest = new AtomicReference<>(Optional.empty());
+    new KeyLookup(route.index.log(), List.of(key), revision, row -> newest.set(Optional.of(row)))
+        .find(route.baseSeq(), toSeq);
+    return newest.get().filter(row -> !row.tombstone());
   }
 
   /** Whether a range had no key. Needs one pass. */
@@ -167,6 +172,10 @@ public final class BackupState {
         }
       }
     }
+    laterRows(keys, visitor);
+  }
+
+  private void laterRows(KeyRange keys, RowVisitor visitor) throws IOException {
     if (overlay.isPresent()) {
       KeyOverlay.Cursor later = overlay.get().open();
       for (Optional<RevisionRecord> row = later.next(); row.isPresent(); row = later.next()) {
@@ -177,21 +186,58 @@ public final class BackupState {
     }
   }
 
-  /** All keys of a range in etcd's order, each as {@code shape} returns it. */
+  /** All keys of a range in etcd's order, each as {@code shape} returns it. Needs one pass. */
   public void sorted(KeyRange keys, UnaryOperator<KeyValue> shape, KeyVisitor visitor)
       throws IOException {
-    try (SpillingMap sorted = newSorter()) {
-      rows(
-          keys,
-          row -> {
-            KeyValue key = shape.apply(row.keyValue());
-            sorted.put(key.getKey(), key.toByteString());
-          });
+    route.range.requireKept(keys);
+    try (SpillingMap sorted = sortAvoidingDamage(into -> sortInto(into, keys, shape))) {
       EntryCursor entries = sorted.entries(KeyRange.all());
       while (entries.next()) {
         visitor.key(KeyValue.parseFrom(entries.value()));
       }
     }
+  }
+
+  private void sortInto(SpillingMap sorted, KeyRange keys, UnaryOperator<KeyValue> shape)
+      throws IOException {
+    RowVisitor sort =
+        row -> {
+          KeyValue key = row.keyValue();
+          if (row.tombstone()) {
+            sorted.remove(key.getKey());
+          } else {
+            sorted.put(key.getKey(), shape.apply(key).toByteString());
+          }
+        };
+    try (SelectedRows rows =
+        SelectedRows.newest(
+            route.index.log(), KeyRanges.of(keys), route.baseSeq(), route.lastSeq, revision)) {
+      for (Optional<RevisionRecord> row = rows.nextRow(); row.isPresent(); row = rows.nextRow()) {
+        if (overlay.isEmpty() || !overlay.get().replaces(row.get().key())) {
+          sort.row(row.get());
+        }
+      }
+    }
+    laterRows(keys, sort);
+  }
+
+  private interface Sorting {
+    void into(SpillingMap sorted) throws IOException;
+  }
+
+  /** Fills a new sorter, and another one after a detour. The caller closes the result. */
+  private SpillingMap sortAvoidingDamage(Sorting sorting) throws IOException {
+    return avoidingDamage(
+        () -> {
+          SpillingMap sorted = newSorter();
+          try {
+            sorting.into(sorted);
+            return sorted;
+          } catch (IOException | RuntimeException e) {
+            sorted.close();
+            throw e;
+          }
+        });
   }
 
   /**
@@ -236,15 +282,75 @@ public final class BackupState {
   public void changesSince(
       BackupState before, KeyRange keys, Predicate<ByteString> wanted, ValueChangeVisitor visitor)
       throws IOException {
-    try (SpillingMap sorted = newSorter()) {
-      new StateDiff(before.liveRows(keys), liveRows(keys)).visitValues(wanted, sorted, visitor);
+    compare(before, keys, wanted, row -> row, visitor);
+  }
+
+  /**
+   * Visits the keys of a range that differ from another state, in key order. That state may be of
+   * another backup.
+   */
+  public void diff(BackupState before, KeyRange keys, BackupContents.ChangeVisitor visitor)
+      throws IOException {
+    compare(
+        before,
+        keys,
+        key -> true,
+        BackupState::withLengthAsValue,
+        (old, now) ->
+            visitor.change(
+                new KeyChange(
+                    now.or(() -> old).orElseThrow().getKey(),
+                    old.map(BackupState::versionOf),
+                    now.map(BackupState::versionOf))));
+  }
+
+  private static KeyValue withLengthAsValue(KeyValue row) {
+    byte[] length = Ints.toByteArray(row.getValue().size());
+    return row.toBuilder().setValue(ByteString.copyFrom(length)).build();
+  }
+
+  private static KeyVersion versionOf(KeyValue withLength) {
+    return new KeyVersion(
+        withLength.getKey(),
+        withLength.getModRevision(),
+        false,
+        withLength.getCreateRevision(),
+        withLength.getVersion(),
+        Ints.fromByteArray(withLength.getValue().toByteArray()),
+        withLength.getLease(),
+        Optional.empty());
+  }
+
+  private void compare(
+      BackupState before,
+      KeyRange keys,
+      Predicate<ByteString> wanted,
+      UnaryOperator<KeyValue> shape,
+      ValueChangeVisitor visitor)
+      throws IOException {
+    route.range.requireKept(keys);
+    before.route.range.requireKept(keys);
+    BackupState later = before.revision > revision ? before : this;
+    BackupState earlier = before.revision > revision ? this : before;
+    try (SpillingMap sorted =
+        later.sortAvoidingDamage(
+            into -> later.compareWith(earlier, keys, new StateDiff(into, wanted, shape)))) {
+      StateDiff.visit(
+          sorted, before.revision > revision ? (old, now) -> visitor.change(now, old) : visitor);
     }
   }
 
-  /** Visits the keys of a range that differ from another state, which may be of another backup. */
-  public void diff(BackupState before, KeyRange keys, BackupContents.ChangeVisitor visitor)
-      throws IOException {
-    new StateDiff(before.liveRows(keys), liveRows(keys)).visit(visitor);
+  /** Two bases may disagree, so only the log of a common base names all keys that differ. */
+  private void compareWith(BackupState earlier, KeyRange keys, StateDiff diff) throws IOException {
+    if (reader.equals(earlier.reader) && baseSeq() == earlier.baseSeq()) {
+      long between = route.index.lastNeeded(route.range, earlier.revision);
+      diff.addLogged(
+          route.index.log(),
+          baseSeq(),
+          new Query(Optional.of(keys), between, route.lastSeq, earlier.revision, revision));
+    } else {
+      diff.addStates(earlier.liveRows(keys), liveRows(keys));
+    }
   }
 
   /** The folder for temporary files of whatever reads this state. */
@@ -257,7 +363,7 @@ public final class BackupState {
     return new SpillingMap(spoolDirectory, BackupContents.SORTED_BYTES);
   }
 
-  LiveRows liveRows(KeyRange keys) throws IOException {
+  private LiveRows liveRows(KeyRange keys) throws IOException {
     route.range.requireKept(keys);
     return avoidingDamage(
         () -> {

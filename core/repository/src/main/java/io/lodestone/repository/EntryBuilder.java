@@ -1,19 +1,21 @@
 package io.lodestone.repository;
 
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Longs;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.CompressedFrames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.FrameStatistics;
 import io.lodestone.repository.format.FrameWriter;
-import io.lodestone.repository.format.KeyIndexHeader;
-import io.lodestone.repository.format.KeyIndexWriter;
-import io.lodestone.repository.format.KeyIndexWriter.KeyIndex;
+import io.lodestone.repository.format.IndexedBlock;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.format.SortedIndexWriter;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.write.PartIndexWriter;
 import io.lodestone.repository.write.PartUploader;
-import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ import java.util.function.Supplier;
  * Builds the content of an entry of the backup log. If the content is large, it is divided into
  * parts. Each part is uploaded as an object of its own while the rest of the content still arrives,
  * and the key indexes of the parts follow. So memory holds at most two parts and a few megabytes of
- * Bloom filters. Confined to the writer's thread.
+ * keys. Confined to the writer's thread.
  */
 public final class EntryBuilder implements AutoCloseable {
   /**
@@ -35,13 +37,15 @@ public final class EntryBuilder implements AutoCloseable {
    */
   private static final int MAX_INLINE_BYTES = 1 << 20;
 
+  private static final int MAX_UNINDEXED_BYTES = 256 << 10;
+
   private final LineageObjectNames names;
   private final String set;
   private final WriterSettings settings;
   private final ContentCipher cipher;
   private final PartUploader uploader;
   private final FrameWriter frames;
-  private final KeyIndexWriter keys = new KeyIndexWriter();
+  private final PartIndexWriter keys;
   private final List<Future<PartUploader.Stored>> parts = new ArrayList<>();
   private final List<String> stored = new ArrayList<>();
 
@@ -62,6 +66,12 @@ public final class EntryBuilder implements AutoCloseable {
     this.settings = settings;
     this.frames = new FrameWriter(settings.frameBytes(), settings.compressionLevel());
     this.uploader = uploader;
+    this.keys = new PartIndexWriter(indexBytes());
+  }
+
+  /** The memory that the keys of one index may take. */
+  static long indexBytes() {
+    return Longs.constrainToRange(HeapShares.PROCESS.bufferBytes() / 2, 512 << 10, 4 << 20);
   }
 
   /** The finished content: the parts, and the frames within the entry itself. */
@@ -71,11 +81,11 @@ public final class EntryBuilder implements AutoCloseable {
 
   public void add(StreamItem item) throws IOException, InterruptedException {
     frames.add(item);
-    if (item instanceof RevisionRecord record) {
-      keys.add(record);
+    if (frames.beganFrame()) {
+      keys.beginFrame();
     }
-    if (frames.bytes() >= settings.partBytes()
-        || keys.records() == KeyIndexWriter.MAX_PART_RECORDS) {
+    keys.add(item);
+    if (frames.bytes() >= settings.partBytes() || keys.isOverfull()) {
       FrameWriter.Loan loan = frames.lend();
       uploadPart(held.concat(loan.frames()), loan.giveBack());
     }
@@ -86,7 +96,7 @@ public final class EntryBuilder implements AutoCloseable {
     int number = parts.size() + firstNumber;
     held = CompressedFrames.NONE;
     parts.add(uploadNumbered(number, piece, afterEncryption));
-    keys.endPart(number);
+    keys.endPart(number, piece);
     if (keys.isFull()) {
       uploadKeys();
     }
@@ -111,14 +121,21 @@ public final class EntryBuilder implements AutoCloseable {
   }
 
   private void uploadKeys() throws IOException, InterruptedException {
-    Optional<KeyIndex> index = keys.take(names.lineage(), set);
+    Optional<SortedIndexWriter> index = keys.take();
     if (index.isPresent()) {
-      KeyIndexHeader header = index.get().header();
-      var unused =
-          upload(
-              names.keyIndex(set, header.firstPart(), header.lastPart()),
-              () -> SealedObject.keyIndex(cipher, index.get()));
+      List<IndexedBlock> blocks = index.get().blocks();
+      String name =
+          names.sortedIndex(
+              set,
+              (int) blocks.get(0).place().number(),
+              (int) Iterables.getLast(blocks).place().number());
+      var unused = upload(name, () -> index.get().seal(cipher, name));
     }
+  }
+
+  /** The keys and times of the content within the entry itself. */
+  SortedIndexWriter.Block inlineKeys() {
+    return keys.inline();
   }
 
   private Future<PartUploader.Stored> upload(String name, Supplier<SealedObject> sealing)
@@ -132,6 +149,17 @@ public final class EntryBuilder implements AutoCloseable {
     Content content = flush();
     frames.close();
     return content;
+  }
+
+  /**
+   * Like {@link #finish}, for content that is searched for hours. Leaves little without an index.
+   */
+  public Content finishIndexed() throws IOException, InterruptedException {
+    held = held.concat(frames.take());
+    if (held.bytes().size() > MAX_UNINDEXED_BYTES) {
+      uploadPart(held, () -> {});
+    }
+    return finish();
   }
 
   /** Returns the content so far, whose parts and key indexes are durable. More may be added. */
@@ -149,7 +177,7 @@ public final class EntryBuilder implements AutoCloseable {
 
   /** Keeps the first part free for {@link #finishAfter}. Call it before anything is added. */
   void reserveFirstPart() {
-    keys.endPart(firstNumber++);
+    keys.skipPart(firstNumber++);
   }
 
   public boolean hasReservedPart() {

@@ -3,11 +3,14 @@ package io.lodestone.repository;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Internal;
+import io.lodestone.api.KeyRange;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.detour.DetouringStream;
 import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.detour.RestorePlanner;
+import io.lodestone.repository.format.KeyRanges;
 import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.lookup.SelectedStateStream;
 import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.EarlierEndStream;
@@ -227,8 +230,31 @@ public final class RepositorySource implements RevisionSource {
    */
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException {
+    return openAvoidingDamage((source, recoveryPoints) -> source.open(recoveryPoints, reason));
+  }
+
+  /**
+   * Opens a stream that leads to the same state of these keys as {@link #openAtBase}, and reads
+   * little else. It has no leases, users or members.
+   */
+  @Internal
+  public RevisionStream openKeys(List<KeyRange> keys) throws IOException {
+    return openAvoidingDamage(
+        (source, recoveryPoints) -> {
+          RecoverableRange range = source.start(recoveryPoints);
+          long revision = source.until.orElse(range.end().revision());
+          return new SelectedStateStream(recoveryPoints, range, revision, KeyRanges.of(keys));
+        });
+  }
+
+  private interface Opening {
+    RevisionStream open(RepositorySource source, RecoveryPointIndex recoveryPoints)
+        throws IOException;
+  }
+
+  private RevisionStream openAvoidingDamage(Opening opening) throws IOException {
     RecoveryPointIndex recoveryPoints = index();
-    RevisionStream usual = open(recoveryPoints, reason);
+    RevisionStream usual = opening.open(this, recoveryPoints);
     if (reader.listener().isEmpty()) {
       return usual;
     }
@@ -236,7 +262,7 @@ public final class RepositorySource implements RevisionSource {
     return new DetouringStream(
         usual,
         revision,
-        () -> at(revision).open(reader.detour(revision), reason),
+        () -> opening.open(at(revision), reader.detour(revision)),
         damage ->
             reader
                 .listener()

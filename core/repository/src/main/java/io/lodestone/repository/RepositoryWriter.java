@@ -7,6 +7,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.FencedLogWriter.Facts;
 import io.lodestone.repository.chain.BaseSet;
+import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.LiveLeases;
@@ -25,6 +26,7 @@ import io.lodestone.repository.write.BaseEntryBuilder;
 import io.lodestone.repository.write.BaseSynthesis;
 import io.lodestone.repository.write.DraftLeases;
 import io.lodestone.repository.write.Heartbeat;
+import io.lodestone.repository.write.LogIndexWriter;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.ResumePositionFinder;
 import io.lodestone.revisions.RevisionRecord;
@@ -100,6 +102,8 @@ public final class RepositoryWriter implements RevisionSink {
   /** Writes the log of the lineage to which commits go. */
   private FencedLogWriter logWriter;
 
+  private LogIndexWriter logIndex;
+
   /** The lineage to which accepted items belong, after all {@link #steps}. */
   private volatile Lineage lineage;
 
@@ -146,6 +150,7 @@ public final class RepositoryWriter implements RevisionSink {
     this.holder = holder;
     this.settings = settings;
     this.logWriter = logWriter;
+    this.logIndex = new LogIndexWriter(logWriter.log(), EntryBuilder.indexBytes());
     this.lineage = logWriter.lineage();
     this.state = logWriter.state();
     this.nextSeq = logWriter.nextSeq();
@@ -496,11 +501,23 @@ public final class RepositoryWriter implements RevisionSink {
       CommitOperation next = steps.element();
       // A claim that has failed cannot be repeated by the same writer.
       StoreRetry policy = next instanceof CommitOperation.Create ? StoreRetry.NEVER : retry;
+      ChainLink previous = logWriter.last();
       unlessFenced(() -> policy.run(() -> perform(next)));
       steps.remove();
+      if (next instanceof CommitOperation.Append append) {
+        index(previous, append);
+      }
     }
     draft.ifPresent(open -> open.logGrew(logEnd()));
     return logWriter.state().revision();
+  }
+
+  private void index(ChainLink previous, CommitOperation.Append appended) {
+    if (appended.facts().kind() != Kind.SEGMENT) {
+      logIndex.discard();
+    } else if (appended.content().parts().isEmpty()) {
+      logIndex.add(previous, logWriter.last(), appended.entry().inlineKeys());
+    }
   }
 
   private BaseDraft.LogEnd logEnd() {
@@ -666,6 +683,7 @@ public final class RepositoryWriter implements RevisionSink {
           "open the writer again; it continues that lineage if nobody holds it");
     }
     logWriter = created;
+    logIndex = new LogIndexWriter(log, EntryBuilder.indexBytes());
     heartbeat.moveTo(logWriter.place());
     heartbeat.beat();
     broken = false;

@@ -34,7 +34,7 @@
  *   <li><b>Restore or follow a backup.</b> {@link RepositorySource}, {@link RestorePlan}, {@link
  *       DownloadCache}, {@link LogFeed}, {@link LogStep}.
  *   <li><b>Read keys without a restore.</b> {@link BackupContents}, {@link BackupState}, {@link
- *       KeyChange}, {@link KeyVersion}. Internal: {@code KeyHistory}, {@code StateDiff}.
+ *       KeyChange}, {@link KeyVersion}. Internal: {@code KeyHistory}.
  *   <li><b>Check a backup.</b> {@link BackupVerdict}, {@link BackupAudit}, {@link VerifyReport},
  *       {@link SnapshotComparison}, {@link CopyRows}, {@link SourceHash}, {@link SourceMismatches},
  *       {@link DrillProof}, {@link RehearsalRecord}. Internal: {@code CheckRecorder}, {@code

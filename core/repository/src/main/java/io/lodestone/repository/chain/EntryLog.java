@@ -2,6 +2,7 @@ package io.lodestone.repository.chain;
 
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
@@ -11,11 +12,15 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.KeyIndexHeader;
 import io.lodestone.repository.format.ObjectBuffer;
+import io.lodestone.repository.format.ObjectHeader;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.OpenedObject.KeyIndexHead;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.format.RangedObject;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.format.SortedIndex;
+import io.lodestone.repository.format.SortedIndexHeader;
 import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
@@ -41,6 +46,11 @@ import java.util.TreeSet;
  */
 public sealed class EntryLog permits MirroredLog, PatchedLog {
   private static final int HEADER_GUESS_BYTES = 64 << 10;
+  private static final int PART_HEADER_BYTES = 1 << 10;
+
+  /** The header, and the segments of a ciphertext that hold the directory and often more. */
+  private static final int INDEX_GUESS_BYTES = (64 << 10) + PART_HEADER_BYTES;
+
   private static final int MAX_NOTE_BYTES = 64 << 10;
 
   private final ObjectStore store;
@@ -334,11 +344,9 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES + 1L)) {
       OpenedObject<PartHeader> part = OpenedObject.part(name, in, cipher, buffer);
       PartHeader header = part.header();
-      boolean here =
-          header.lineage().equals(names.lineage())
-              && header.set().equals(facts.set())
-              && header.number() == facts.number();
-      if (!here || !part.hash().equals(facts.sha256()) || part.sizeBytes() != facts.bytes()) {
+      if (!isHeaderOf(facts, header)
+          || !part.hash().equals(facts.sha256())
+          || part.sizeBytes() != facts.bytes()) {
         throw CorruptionErrors.corrupt(
             name,
             0,
@@ -352,6 +360,12 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     }
   }
 
+  private boolean isHeaderOf(PartReference part, PartHeader header) {
+    return header.lineage().equals(names.lineage())
+        && header.set().equals(part.set())
+        && header.number() == part.number();
+  }
+
   /** An entry that cannot be read without this object; empty if no restore needs the object. */
   public OptionalLong seqNeeding(String object) throws IOException {
     Optional<BaseSet> set = BaseSet.of(object);
@@ -363,18 +377,63 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   /** The names of the key indexes of a set, ascending. */
   public Iterator<String> keyIndexes(String set) throws IOException {
     Iterator<StoredObject> listed = store.list(names.keyIndexes(set), "");
-    return Iterators.filter(Iterators.transform(listed, StoredObject::name), names::isKeyIndex);
+    return Iterators.filter(
+        Iterators.transform(listed, StoredObject::name),
+        name -> names.isKeyIndex(name) && !LineageObjectNames.isLogIndex(name));
+  }
+
+  /** Opens a part to read some of its frames; empty if it can only be read whole. */
+  Optional<RangedObject<PartHeader>> rangedPart(PartReference part) throws IOException {
+    return ranged(names.part(part.set(), part.number()), PartHeader.class, PART_HEADER_BYTES)
+        .filter(opened -> isHeaderOf(part, opened.header()));
   }
 
   /**
-   * Opens a key index; its filters are not read yet, unless they are encrypted. Empty if the keyset
-   * does not vouch for it, since a forged index could hide keys.
+   * Opens a sorted index, and reads its directory. Empty if the keyset does not vouch for it, since
+   * a forged index could hide keys.
    */
-  Optional<KeyIndexReader> keyIndex(String name) throws IOException {
+  Optional<SortedIndex> sortedIndex(String name) throws IOException {
+    Optional<RangedObject<SortedIndexHeader>> ranged =
+        ranged(name, SortedIndexHeader.class, INDEX_GUESS_BYTES);
+    if (ranged.isPresent()) {
+      return Optional.of(SortedIndex.open(ranged.get()));
+    }
+    OpenedObject<SortedIndexHeader> whole = openSortedIndex(name);
+    return whole.authenticate() ? Optional.of(SortedIndex.open(whole)) : Optional.empty();
+  }
+
+  /** Reads and checks a complete sorted index. */
+  public SortedIndex readSortedIndex(String name) throws IOException {
+    return SortedIndex.open(openSortedIndex(name));
+  }
+
+  private OpenedObject<SortedIndexHeader> openSortedIndex(String name) throws IOException {
+    try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES + 1L)) {
+      return OpenedObject.sortedIndex(name, in, cipher);
+    }
+  }
+
+  private <H extends ObjectHeader> Optional<RangedObject<H>> ranged(
+      String name, Class<H> type, int firstBytes) throws IOException {
+    RangedObject.Source source =
+        extent -> {
+          try (InputStream in = store.read(name, extent.from(), extent.length())) {
+            byte[] bytes = new byte[extent.length()];
+            return UnsafeByteOperations.unsafeWrap(bytes, 0, in.readNBytes(bytes, 0, bytes.length));
+          }
+        };
+    return RangedObject.open(name, type, firstBytes, source, cipher);
+  }
+
+  /**
+   * Opens an index of Bloom filters, which are not read yet unless they are encrypted. Empty if the
+   * keyset does not vouch for it, since a forged index could hide keys.
+   */
+  Optional<KeyIndexReader> filters(String name) throws IOException {
     KeyIndexHead head = keyIndexHead(name);
     checkPlace(name, head.header());
     Optional<OpenedObject<KeyIndexHeader>> whole =
-        head.header().encryption().isPresent() ? Optional.of(readKeyIndex(name)) : Optional.empty();
+        head.header().encryption().isPresent() ? Optional.of(readFilters(name)) : Optional.empty();
     boolean usable =
         authenticator.isEmpty()
             || whole
@@ -393,8 +452,13 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     }
   }
 
-  /** Reads and checks a complete key index. */
-  public OpenedObject<KeyIndexHeader> readKeyIndex(String name) throws IOException {
+  /** Reads a complete key index of either kind, and checks its hash. */
+  public OpenedObject<? extends ObjectHeader> readKeyIndex(String name) throws IOException {
+    return LineageObjectNames.isSortedIndex(name) ? openSortedIndex(name) : readFilters(name);
+  }
+
+  /** Reads and checks a complete index of Bloom filters. */
+  public OpenedObject<KeyIndexHeader> readFilters(String name) throws IOException {
     try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES + 1L)) {
       OpenedObject<KeyIndexHeader> index = OpenedObject.keyIndex(name, in, cipher);
       checkPlace(name, index.header());

@@ -13,7 +13,10 @@ public record LineageObjectNames(String lineage) {
   public static final String ROOT = "lineages/";
   private static final Pattern SPAN =
       Pattern.compile("0([0-8][0-9]{18})-0([0-8][0-9]{18})\\.(expired|level[1-9])");
-  private static final Pattern KEY_INDEX = Pattern.compile(".*/keys-[0-9]{6}-[0-9]{6}");
+  private static final Pattern KEY_INDEX =
+      Pattern.compile(".*/keys-([0-9]{6}-[0-9]{6}(\\.sorted)?|log\\.sorted)");
+  private static final String SORTED = ".sorted";
+  private static final String LOG_INDEX = "log" + SORTED;
   private static final Pattern INSPECTION = Pattern.compile("0[0-8][0-9]{18}-[0-9a-f]{16}");
   private static final Pattern SEQ = Pattern.compile("[0-9]{20}");
 
@@ -152,6 +155,25 @@ public record LineageObjectNames(String lineage) {
     return keyIndexes(set) + padded(firstPart, 6) + "-" + padded(lastPart, 6);
   }
 
+  /** The name of the sorted index of the parts [firstPart, lastPart] of a set. */
+  public String sortedIndex(String set, int firstPart, int lastPart) {
+    return keyIndex(set, firstPart, lastPart) + SORTED;
+  }
+
+  /** The name of an index of entries, in a set of its own with the seq of the last of them. */
+  public String logIndex(String set) {
+    return keyIndexes(set) + LOG_INDEX;
+  }
+
+  /** Whether a key index has sorted keys, and not Bloom filters. */
+  public static boolean isSortedIndex(String name) {
+    return name.endsWith(SORTED);
+  }
+
+  static boolean isLogIndex(String name) {
+    return name.endsWith("/keys-" + LOG_INDEX);
+  }
+
   /** True for the name of a key index, of whatever set. */
   public boolean isKeyIndex(String name) {
     return KEY_INDEX.matcher(name).matches();
@@ -159,7 +181,8 @@ public record LineageObjectNames(String lineage) {
 
   /** The last part that the key index of that name covers. */
   public static int lastPart(String keyIndex) {
-    return Integer.parseInt(keyIndex.substring(keyIndex.length() - 6));
+    int from = keyIndex.lastIndexOf('-') + 1;
+    return Integer.parseInt(keyIndex.substring(from, from + 6));
   }
 
   /** The prefix below which every compaction in progress has an object. */

@@ -33,6 +33,9 @@ public final class ReadAhead<T> {
   private static final int WIDEST = ReadAheadStore.WIDEST;
   private static final long WINDOW_BYTES = 8 << 20;
 
+  /** How far it looks for entries that the reader will not skip. */
+  private static final int MOST_SKIPPED = 256;
+
   /** A request to the store. */
   public interface Request<K, T> {
     T send(K key) throws IOException;
@@ -45,6 +48,7 @@ public final class ReadAhead<T> {
   private final ToLongFunction<T> sizeBytes;
   private final Deque<Pending<T>> pending = new ArrayDeque<>();
   private final boolean remote;
+  private Request<Long, Boolean> isSkipped = seq -> false;
   private long window = 1;
 
   private ReadAhead(EntryLog log, Request<Long, T> request, ToLongFunction<T> sizeBytes) {
@@ -57,6 +61,13 @@ public final class ReadAhead<T> {
   /** Reads as {@link EntryLog#read(long)} does. */
   public static ReadAhead<OpenedObject<EntryHeader>> entries(EntryLog log) {
     return new ReadAhead<>(log, seq -> log.read(seq), OpenedObject::sizeBytes);
+  }
+
+  /** The same for a reader that skips entries. */
+  public static ReadAhead<OpenedObject<EntryHeader>> entries(EntryLog log, LogIndexes indexes) {
+    ReadAhead<OpenedObject<EntryHeader>> entries = entries(log);
+    entries.isSkipped = seq -> indexes.skipped(seq).isPresent();
+    return entries;
   }
 
   /** Reads as {@link EntryLog#readableHeader} does. */
@@ -89,10 +100,15 @@ public final class ReadAhead<T> {
     if (pending.isEmpty()) {
       pending.add(new Pending<>(seq, new FutureTask<>(() -> request.send(seq))));
     }
+    long skipped = 0;
     for (long next = following(pending.getLast().seq(), direction);
-        pending.size() < window && (end - next) * direction >= 0;
+        pending.size() < window && (end - next) * direction >= 0 && skipped < MOST_SKIPPED;
         next = following(next, direction)) {
-      pending.add(new Pending<>(next, start(log, request, next)));
+      if (isSkipped.send(next)) {
+        skipped += 1;
+      } else {
+        pending.add(new Pending<>(next, start(log, request, next)));
+      }
     }
     T result = await(pending.remove().result());
     long windowBytes = Math.min(WINDOW_BYTES, HeapShares.PROCESS.bufferBytes());

@@ -1,6 +1,8 @@
 package io.lodestone.repository.format;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A sequence of finished frames. A frame is a block of stream items that are compressed together.
@@ -29,5 +31,16 @@ public record CompressedFrames(
         records + later.records,
         items + later.items,
         uncompressedBytes + later.uncompressedBytes);
+  }
+
+  /** Where each frame is within {@link #bytes}. */
+  public List<Extent> extents() {
+    List<Extent> extents = new ArrayList<>();
+    for (int from = 0; from < bytes.size(); ) {
+      int packed = bytes.substring(from, from + Integer.BYTES).asReadOnlyByteBuffer().getInt();
+      extents.add(new Extent(from, from + HEADER_LENGTH + packed));
+      from += HEADER_LENGTH + packed;
+    }
+    return extents;
   }
 }

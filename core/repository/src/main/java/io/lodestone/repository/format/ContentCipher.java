@@ -3,6 +3,7 @@ package io.lodestone.repository.format;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -71,5 +72,26 @@ public interface ContentCipher {
     byte[] content = open(object, encryption, sealed, head);
     System.arraycopy(content, 0, target, 0, Math.min(content.length, target.length));
     return content.length;
+  }
+
+  /** Returns empty if the contents of that key can only be decrypted whole, or not at all. */
+  default Optional<Seekable> seekable(Encryption encryption) {
+    return Optional.empty();
+  }
+
+  /** Decrypts pieces of the contents of one key. Thread-safe. */
+  interface Seekable {
+    /** The unit in which it reads, in bytes. */
+    int segmentBytes();
+
+    /**
+     * Decrypts a piece of a content of {@code plainBytes}. Throws a CorruptDataException if the
+     * piece or the header was changed.
+     *
+     * @param sealed reads the encrypted content
+     */
+    ByteString open(
+        String object, RangedObject.Source sealed, ByteString head, int plainBytes, Extent piece)
+        throws IOException;
   }
 }

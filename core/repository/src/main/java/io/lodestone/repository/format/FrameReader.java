@@ -39,7 +39,7 @@ public final class FrameReader implements AutoCloseable {
   private final byte[] bytes;
   private final int start;
   private final int end;
-  private final FrameStatistics expected;
+  private final Optional<FrameStatistics> expected;
   private final ZstdDecompressCtx zstd;
   private final CRC32C crc = new CRC32C();
 
@@ -57,6 +57,16 @@ public final class FrameReader implements AutoCloseable {
   private long lastSeconds;
 
   FrameReader(String object, byte[] bytes, int from, int to, FrameStatistics expected) {
+    this(object, bytes, from, to, Optional.of(expected));
+  }
+
+  /** Reads some frames of an object, whose counts no header gives. */
+  FrameReader(String object, byte[] frames) {
+    this(object, frames, 0, frames.length, Optional.empty());
+  }
+
+  private FrameReader(
+      String object, byte[] bytes, int from, int to, Optional<FrameStatistics> expected) {
     this.object = object;
     this.bytes = bytes;
     this.start = from;
@@ -68,11 +78,21 @@ public final class FrameReader implements AutoCloseable {
     this.zstd = new ZstdDecompressCtx();
   }
 
+  /** Whether these bytes are one frame with the right checksum. */
+  static boolean isIntact(byte[] frame) {
+    ByteBuffer header = ByteBuffer.wrap(frame);
+    int packedLength = frame.length - CompressedFrames.HEADER_LENGTH;
+    return packedLength > 0
+        && header.getInt(0) == packedLength
+        && header.getInt(2 * Integer.BYTES)
+            == FrameWriter.checksum(new CRC32C(), frame, 0, packedLength);
+  }
+
   /** The next item, or empty at the end of the frames. */
   public Optional<StreamItem> next() {
     if (cursor == plain.length) {
       if (position == end) {
-        checkCounts();
+        expected.ifPresent(this::checkCounts);
         return Optional.empty();
       }
       openFrame();
@@ -200,7 +220,7 @@ public final class FrameReader implements AutoCloseable {
     throw new IllegalArgumentException("a number of more than 10 bytes");
   }
 
-  private void checkCounts() {
+  private void checkCounts(FrameStatistics expected) {
     if (frames != expected.frames()
         || end - start != expected.bytes()
         || records != expected.records()

@@ -27,6 +27,12 @@ public final class FrameWriter implements AutoCloseable {
   /** Kind byte and the varints of the longest item, without its bytes. */
   private static final int MAX_OVERHEAD = 1 + 10 * 4;
 
+  /** A search reads whole frames, so they are sized to compress to about this many bytes. */
+  private static final int PACKED_BYTES = 64 << 10;
+
+  /** Smaller frames would compress worse and more slowly. */
+  private static final int LEAST_PLAIN_BYTES = 128 << 10;
+
   private final FrameMemory memory = new FrameMemory();
   private final FrameCompressor compressor;
   private final int targetBytes;
@@ -36,6 +42,11 @@ public final class FrameWriter implements AutoCloseable {
   private byte[] spare = new byte[0];
 
   private int length;
+
+  /** The plain bytes at which the current frame is closed. */
+  private int limit;
+
+  private boolean beganFrame;
   private long lastMain;
   private long lastSeconds;
 
@@ -47,13 +58,14 @@ public final class FrameWriter implements AutoCloseable {
   private long uncompressedBytes;
 
   /**
-   * @param targetBytes plain bytes at which a frame is closed; {@link
+   * @param targetBytes the most plain bytes at which a frame is closed; {@link
    *     CompressedFrames#TARGET_BYTES} or less
    * @param level of zstd's compression
    */
   public FrameWriter(int targetBytes, int level) {
     this.compressor = new FrameCompressor(level, memory);
     this.targetBytes = targetBytes;
+    this.limit = Math.min(targetBytes, 2 * LEAST_PLAIN_BYTES);
     this.plain = new byte[targetBytes + MAX_OVERHEAD];
   }
 
@@ -125,6 +137,11 @@ public final class FrameWriter implements AutoCloseable {
     return bytes + (compressor.isStarted() ? lastFrameBytes : 0);
   }
 
+  /** Whether the item that was added last is the first of its frame. */
+  public boolean beganFrame() {
+    return beganFrame;
+  }
+
   public boolean isEmpty() {
     return items == 0;
   }
@@ -166,12 +183,13 @@ public final class FrameWriter implements AutoCloseable {
               + (CompressedFrames.MAX_PLAIN_BYTES - MAX_OVERHEAD),
           "find the key with this value and split it; etcd's own default limit is 1.5 MiB");
     }
-    if (length + most > targetBytes) {
+    if (length + most > limit) {
       finishFullFrame();
     }
     if (most > plain.length) {
       plain = new byte[most];
     }
+    beganFrame = length == 0;
     plain[length++] = kind;
   }
 
@@ -201,6 +219,9 @@ public final class FrameWriter implements AutoCloseable {
     frames.add(frame);
     bytes += frame.size();
     lastFrameBytes = frame.size();
+    long plainBytes = frame.asReadOnlyByteBuffer().slice().getInt(Integer.BYTES);
+    long fitting = Math.max(LEAST_PLAIN_BYTES, plainBytes * PACKED_BYTES / frame.size());
+    limit = (int) Math.min(targetBytes, fitting);
   }
 
   private void beginFrame() {

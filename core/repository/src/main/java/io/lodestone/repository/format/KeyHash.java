@@ -21,7 +21,7 @@ public record KeyHash(long bits) {
     return of(key.toByteArray());
   }
 
-  static KeyHash of(byte[] key) {
+  public static KeyHash of(byte[] key) {
     return new KeyHash(MurmurHash3.hash128x64(key)[0]);
   }
 

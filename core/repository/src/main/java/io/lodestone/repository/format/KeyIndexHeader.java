@@ -55,15 +55,6 @@ public record KeyIndexHeader(
   public record Bounds(String first, String last) {
     static final int MAX_BYTES = 64;
 
-    static Bounds of(ByteString first, ByteString last) {
-      return new Bounds(cut(first), cut(last));
-    }
-
-    private static String cut(ByteString key) {
-      byte[] head = key.substring(0, Math.min(MAX_BYTES, key.size())).toByteArray();
-      return Base64.getEncoder().encodeToString(head);
-    }
-
     ByteString firstKey() {
       return ByteString.copyFrom(Base64.getDecoder().decode(first));
     }

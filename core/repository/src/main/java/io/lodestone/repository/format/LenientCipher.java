@@ -32,4 +32,9 @@ record LenientCipher(ContentCipher keys) implements ContentCipher {
       byte[] target, String object, Encryption encryption, ByteString sealed, ByteString head) {
     return keys.openInto(target, object, encryption, sealed, head);
   }
+
+  @Override
+  public Optional<Seekable> seekable(Encryption encryption) {
+    return keys.seekable(encryption);
+  }
 }

@@ -7,7 +7,12 @@ import java.util.Optional;
  * record or a file set.
  */
 public sealed interface ObjectHeader
-    permits PartHeader, EntryHeader, KeyIndexHeader, InspectionHeader, FileSetHeader {
+    permits PartHeader,
+        EntryHeader,
+        KeyIndexHeader,
+        SortedIndexHeader,
+        InspectionHeader,
+        FileSetHeader {
 
   /** Facts about the frames inside the object itself, or about the filters of an index. */
   FrameStatistics content();

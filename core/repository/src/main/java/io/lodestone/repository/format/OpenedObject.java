@@ -73,6 +73,12 @@ public final class OpenedObject<H extends ObjectHeader> {
     return open(name, in, KeyIndexHeader.class, cipher, new ObjectBuffer());
   }
 
+  /** Reads a sorted index from its first byte on; the stream is not closed. */
+  public static OpenedObject<SortedIndexHeader> sortedIndex(
+      String name, InputStream in, ContentCipher cipher) throws IOException {
+    return open(name, in, SortedIndexHeader.class, cipher, new ObjectBuffer());
+  }
+
   /** Reads an inspection record from its first byte on; the stream is not closed. */
   public static OpenedObject<InspectionHeader> inspection(
       String name, InputStream in, ContentCipher cipher) throws IOException {
@@ -94,9 +100,9 @@ public final class OpenedObject<H extends ObjectHeader> {
   /** The header of a key index, and the offset in the object at which the filters begin. */
   public record KeyIndexHead(KeyIndexHeader header, int filtersOffset) {}
 
-  private static final class Head<H> {
-    private final byte[] bytes;
-    private final H header;
+  static final class Head<H> {
+    final byte[] bytes;
+    final H header;
 
     Head(byte[] bytes, H header) {
       this.bytes = bytes;
@@ -171,7 +177,7 @@ public final class OpenedObject<H extends ObjectHeader> {
     }
   }
 
-  private static <H extends ObjectHeader> Head<H> head(String name, InputStream in, Class<H> type)
+  static <H extends ObjectHeader> Head<H> head(String name, InputStream in, Class<H> type)
       throws IOException {
     byte[] prefix = new byte[SealedObject.PREFIX_LENGTH];
     fill(name, in, prefix, 0, prefix.length);
@@ -248,6 +254,9 @@ public final class OpenedObject<H extends ObjectHeader> {
     }
     if (type == InspectionHeader.class) {
       return SealedObject.INSPECTION_MAGIC;
+    }
+    if (type == SortedIndexHeader.class) {
+      return SealedObject.INDEX_MAGIC;
     }
     if (type == FileSetHeader.class) {
       return SealedObject.FILE_SET_MAGIC;

@@ -1,7 +1,6 @@
 package io.lodestone.repository.format;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.repository.format.KeyIndexWriter.KeyIndex;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -9,8 +8,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * An object of a backup as it is stored: magic, version, header, content (frames or Bloom filters)
- * and hash. Immutable.
+ * An object of a backup as it is stored: magic, version, header, content (frames or an index) and
+ * hash. Immutable.
  *
  * @param bytes the complete object
  * @param hash the hash of all bytes before the hash itself
@@ -49,6 +48,7 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
   static final ByteString ENTRY_MAGIC = ByteString.copyFromUtf8("LODELOG\n");
   static final ByteString PART_MAGIC = ByteString.copyFromUtf8("LODEPRT\n");
   static final ByteString KEYS_MAGIC = ByteString.copyFromUtf8("LODEKEY\n");
+  static final ByteString INDEX_MAGIC = ByteString.copyFromUtf8("LODEIDX\n");
   static final ByteString INSPECTION_MAGIC = ByteString.copyFromUtf8("LODEINS\n");
   static final ByteString FILE_SET_MAGIC = ByteString.copyFromUtf8("LODEFIL\n");
 
@@ -73,8 +73,11 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
     return encode(cipher, PART_MAGIC, version, header, frames.bytes());
   }
 
-  public static SealedObject keyIndex(ContentCipher cipher, KeyIndex index) {
-    return encode(cipher, KEYS_MAGIC, FIRST_VERSION, index.header(), index.filters());
+  /** The sorted index that is stored under {@code name}. */
+  static SealedObject sortedIndex(ContentCipher cipher, String name, ByteString index) {
+    FrameStatistics content = new FrameStatistics(0, index.size(), 0, 0, 0);
+    SortedIndexHeader header = new SortedIndexHeader(name, content, Optional.empty());
+    return encode(cipher, INDEX_MAGIC, FIRST_VERSION, header, index);
   }
 
   /** The inspection record that is stored under {@code name}. */

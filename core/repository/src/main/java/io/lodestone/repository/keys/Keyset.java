@@ -10,7 +10,8 @@ import com.google.crypto.tink.KeysetHandle;
 import com.google.crypto.tink.RegistryConfiguration;
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
-import com.google.crypto.tink.streamingaead.PredefinedStreamingAeadParameters;
+import com.google.crypto.tink.streamingaead.AesGcmHkdfStreamingKey;
+import com.google.crypto.tink.streamingaead.AesGcmHkdfStreamingParameters;
 import com.google.crypto.tink.streamingaead.StreamingAeadConfig;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -18,6 +19,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.Encryption;
+import io.lodestone.repository.format.Extent;
+import io.lodestone.repository.format.RangedObject;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.tls.ReloadedFiles;
 import java.io.ByteArrayOutputStream;
@@ -42,6 +45,11 @@ import java.util.function.UnaryOperator;
 public final class Keyset implements ContentCipher {
   private static final String HINT =
       "provide an unmodified keyset: JSON in Tink's format, with streaming AEAD keys";
+
+  /** A search decrypts whole segments, and every object costs two buffers of this size. */
+  private static final int SEGMENT_BYTES = 32 << 10;
+
+  private static final int KEY_BYTES = 32;
 
   private final Supplier<Keys> current;
 
@@ -83,7 +91,7 @@ public final class Keyset implements ContentCipher {
     return new Keyset(() -> keys);
   }
 
-  /** A keyset with one new key, AES256_GCM_HKDF_1MB. */
+  /** A keyset with one new key for AES-256-GCM with HKDF. */
   public static Keyset generate() {
     return build(KeysetHandle.newBuilder().addEntry(newKey().makePrimary()));
   }
@@ -115,9 +123,18 @@ public final class Keyset implements ContentCipher {
   }
 
   private static KeysetHandle.Builder.Entry newKey() {
-    return KeysetHandle.generateEntryFromParameters(
-            PredefinedStreamingAeadParameters.AES256_GCM_HKDF_1MB)
-        .withRandomId();
+    try {
+      return KeysetHandle.generateEntryFromParameters(
+              AesGcmHkdfStreamingParameters.builder()
+                  .setKeySizeBytes(KEY_BYTES)
+                  .setDerivedAesGcmKeySizeBytes(KEY_BYTES)
+                  .setHkdfHashType(AesGcmHkdfStreamingParameters.HashType.SHA256)
+                  .setCiphertextSegmentSizeBytes(SEGMENT_BYTES)
+                  .build())
+          .withRandomId();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Tink refuses the parameters of a new key", e);
+    }
   }
 
   private static Keyset build(KeysetHandle.Builder keys) {
@@ -285,11 +302,11 @@ public final class Keyset implements ContentCipher {
 
   /** Collects encrypted content, and hands it over without a copy. */
   private static final class Ciphertext extends ByteArrayOutputStream {
-    /** Room for Tink's header and tags. */
+    /** Room for Tink's header and a tag, besides a thousandth for the other tags. */
     private static final int OVERHEAD_BYTES = 4096;
 
     Ciphertext(int plainBytes) {
-      super(plainBytes + OVERHEAD_BYTES);
+      super(plainBytes + plainBytes / 1000 + OVERHEAD_BYTES);
     }
 
     ByteString bytes() {
@@ -314,6 +331,40 @@ public final class Keyset implements ContentCipher {
       return plain.readNBytes(target, 0, target.length) + (long) plain.readAllBytes().length;
     } catch (GeneralSecurityException | IOException e) {
       throw undecryptable(object, encryption, head, e);
+    }
+  }
+
+  @Override
+  public Optional<Seekable> seekable(Encryption encryption) {
+    KeysetHandle keys = current.get().handle();
+    for (int i = 0; i < keys.size(); i++) {
+      KeysetHandle.Entry entry = keys.getAt(i);
+      if (Integer.toUnsignedLong(entry.getId()) == encryption.keyId()
+          && entry.getStatus().equals(KeyStatus.ENABLED)
+          && entry.getKey() instanceof AesGcmHkdfStreamingKey key) {
+        return Optional.of(new SeekableKey(key, encryption));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private record SeekableKey(AesGcmHkdfStreamingKey key, Encryption encryption)
+      implements Seekable {
+    @Override
+    public int segmentBytes() {
+      return key.getParameters().getCiphertextSegmentSizeBytes();
+    }
+
+    @Override
+    public ByteString open(
+        String object, RangedObject.Source sealed, ByteString head, int plainBytes, Extent piece)
+        throws IOException {
+      SegmentedCiphertext fetched = new SegmentedCiphertext(key, sealed, plainBytes, piece);
+      try (fetched) {
+        return fetched.decrypt(head);
+      } catch (GeneralSecurityException | IOException e) {
+        throw undecryptable(object, encryption, head, e);
+      }
     }
   }
 

@@ -1,8 +1,11 @@
 package io.lodestone.repository.lookup;
 
 import com.google.common.collect.Comparators;
+import io.lodestone.repository.format.TimeMarks;
+import io.lodestone.revisions.StreamItem.Complete;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,30 +14,25 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class AgentAbsence {
-  /** An agent that runs records a time every second, also if nothing has changed. */
-  private static final Duration LONGEST_STEP = Duration.ofSeconds(5);
-
   /** A busy cluster has no quiet second that would show the end of catching up. */
   private static final Duration LONGEST_CATCH_UP = Duration.ofMinutes(1);
 
-  private long revision = -1;
-  private Instant at = Instant.MIN;
+  private Optional<Complete> last = Optional.empty();
   private Instant lateUntil = Instant.MIN;
 
   /** Takes the next recorded time. Those of some revisions in between may have been left out. */
-  void pass(long nextRevision, Instant nextAt) {
-    Duration step = Duration.between(at, nextAt);
-    if (nextRevision == revision && nextAt.isAfter(at)) {
+  void pass(Complete next) {
+    if (last.isPresent() && TimeMarks.isIdle(last.get(), next)) {
       lateUntil = Instant.MIN;
-    } else if (nextRevision == revision + 1 && step.compareTo(LONGEST_STEP) > 0) {
-      lateUntil = nextAt.plus(Comparators.min(step, LONGEST_CATCH_UP));
+    } else if (last.isPresent() && TimeMarks.isPause(last.get(), next)) {
+      Duration pause = Duration.between(last.get().at(), next.at());
+      lateUntil = next.at().plus(Comparators.min(pause, LONGEST_CATCH_UP));
     }
-    revision = nextRevision;
-    at = nextAt;
+    last = Optional.of(next);
   }
 
   /** Returns whether the last revision was captured after an absence. */
   boolean isCatchingUp() {
-    return at.isBefore(lateUntil);
+    return last.filter(mark -> mark.at().isBefore(lateUntil)).isPresent();
   }
 }

@@ -1,57 +1,85 @@
 package io.lodestone.repository.lookup;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
+import io.lodestone.repository.BackupContents.RowVisitor;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Items;
 import io.lodestone.repository.chain.KeyIndexes;
+import io.lodestone.repository.chain.LogIndexes;
+import io.lodestone.repository.chain.LogIndexes.SkippedEntry;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
-import io.lodestone.repository.format.FrameReader;
-import io.lodestone.repository.format.KeyIndexHeader.PartKeys;
+import io.lodestone.repository.format.KeyRanges;
+import io.lodestone.repository.format.KeySearch;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
-import java.util.List;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Finds the newest row of one key up to a revision. It searches the backup log from the newest
- * entry backwards, and stops at the first row that it finds. Holds one part in memory. Confined to
- * one thread.
+ * Finds the newest row of some keys up to a revision. It searches the backup log from the newest
+ * entry backwards, and stops when it has found them all. Holds the keys and one part in memory.
+ * Used once.
  */
 public final class KeyLookup {
   private final EntryLog log;
-  private final ByteString key;
+  private final Set<ByteString> missing;
   private final long revision;
+  private final RowVisitor visitor;
+  private final KeyIndexes parts;
 
-  public KeyLookup(EntryLog log, ByteString key, long revision) {
+  /**
+   * @param visitor receives rows of the keys; the last row of each key is its newest
+   */
+  public KeyLookup(EntryLog log, Collection<ByteString> keys, long revision, RowVisitor visitor) {
     this.log = log;
-    this.key = key;
+    this.missing = new HashSet<>(keys);
     this.revision = revision;
+    this.visitor = visitor;
+    this.parts = new KeyIndexes(log, this::search);
+  }
+
+  private KeySearch search() {
+    KeyRanges keys = KeyRanges.of(missing.stream().map(KeyRange::single).toList());
+    return new KeySearch(Optional.of(keys), 0, revision, /* newestOnly= */ true);
   }
 
   /** Looks through the entries from {@code lastSeq} down to {@code firstSeq}. */
-  public Optional<RevisionRecord> find(long firstSeq, long lastSeq) throws IOException {
-    ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
+  public void find(long firstSeq, long lastSeq) throws IOException {
+    LogIndexes indexes = new LogIndexes(log, firstSeq, lastSeq, this::search);
+    ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log, indexes);
     long seq = lastSeq;
     Optional<OpenedObject<EntryHeader>> later = Optional.empty();
-    while (seq >= firstSeq) {
+    Optional<Sha256> linked = Optional.empty();
+    while (seq >= firstSeq && !missing.isEmpty()) {
+      Optional<SkippedEntry> skipped = indexes.skipped(seq);
+      if (skipped.isPresent() && linked.equals(Optional.of(skipped.get().link().hash()))) {
+        linked = Optional.of(skipped.get().previous());
+        later = Optional.empty();
+        seq--;
+        continue;
+      }
       OpenedObject<EntryHeader> entry = entries.backward(seq, firstSeq);
       SelectedRows.requireKept(entry.header(), seq);
-      if (later.isPresent() && entry.header().seq() == seq) {
-        EntryLog.checkLink(later.get(), ChainLink.of(entry));
+      if (linked.isPresent() && entry.header().seq() == seq) {
+        checkLink(entry, later, linked.get());
       }
       try {
-        Optional<RevisionRecord> found = find(entry);
-        if (found.isPresent() || entry.header().kind() == EntryHeader.Kind.BASE) {
-          return found;
-        }
-        seq = entry.header().firstSeq() - 1;
+        find(entry);
+        seq = entry.header().kind() == EntryHeader.Kind.BASE ? -1 : entry.header().firstSeq() - 1;
         later = Optional.of(entry);
+        linked = Optional.of(entry.header().previous());
       } catch (MissingObjectException e) {
         // Meanwhile merged into a span, which is searched instead, if it exists.
         if (log.read(seq).name().equals(entry.name())) {
@@ -59,41 +87,41 @@ public final class KeyLookup {
         }
       }
     }
-    return Optional.empty();
   }
 
-  private Optional<RevisionRecord> find(OpenedObject<EntryHeader> entry) throws IOException {
-    Optional<RevisionRecord> found = newest(entry.frames());
-    List<PartReference> parts = entry.header().parts();
-    Optional<KeyIndexes> indexes = Optional.empty();
-    for (int i = parts.size() - 1; i >= 0 && found.isEmpty(); i--) {
-      if (indexes.isEmpty()) {
-        indexes = Optional.of(KeyIndexes.of(log, parts.get(i).set()));
+  private static void checkLink(
+      OpenedObject<EntryHeader> entry, Optional<OpenedObject<EntryHeader>> later, Sha256 linked) {
+    ChainLink link = ChainLink.of(entry);
+    later.ifPresent(next -> EntryLog.checkLink(next, link));
+    if (!link.hash().equals(linked)) {
+      throw entry.badHeader("the entry after it follows one with hash " + linked);
+    }
+  }
+
+  private void find(OpenedObject<EntryHeader> entry) throws IOException {
+    find(Items.of(entry.frames()));
+    for (PartReference part : Lists.reverse(entry.header().parts())) {
+      if (missing.isEmpty()) {
+        return;
       }
-      if (mayContain(indexes.get(), parts.get(i))) {
-        found = newest(log.read(parts.get(i)).frames());
+      for (Supplier<Items> piece : Lists.reverse(parts.read(part, false))) {
+        find(piece.get());
       }
     }
-    return found;
   }
 
-  private boolean mayContain(KeyIndexes indexes, PartReference part) throws IOException {
-    Optional<PartKeys> known = indexes.of(part.number());
-    boolean later = known.filter(keys -> keys.firstRevision() > revision).isPresent();
-    return !later && indexes.mayContain(part.number(), KeyRange.single(key));
-  }
-
-  private Optional<RevisionRecord> newest(FrameReader frames) {
-    Optional<RevisionRecord> newest = Optional.empty();
-    try (frames) {
-      for (Optional<StreamItem> i = frames.next(); i.isPresent(); i = frames.next()) {
+  private void find(Items items) throws IOException {
+    Set<ByteString> found = new HashSet<>();
+    try (items) {
+      for (Optional<StreamItem> i = items.next(); i.isPresent(); i = items.next()) {
         if (i.get() instanceof RevisionRecord row
             && row.main() <= revision
-            && row.key().equals(key)) {
-          newest = Optional.of(row);
+            && missing.contains(row.key())) {
+          found.add(ByteString.copyFrom(row.key().toByteArray()));
+          visitor.row(row);
         }
       }
     }
-    return newest;
+    missing.removeAll(found);
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.lookup;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.lookup.SelectedRows.Query;
 import io.lodestone.revisions.RevisionRecord;
@@ -7,6 +8,10 @@ import io.lodestone.revisions.spill.LastRowOfEachKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,19 +22,30 @@ import java.util.Optional;
  * Immutable.
  *
  * <p>{@link #find} reads all rows once, and remembers which of them remain. Each {@link Cursor}
- * reads the rows again, and returns only those that remain.
+ * reads the rows again, and returns only those that remain. A few megabytes of remaining rows are
+ * kept from the first pass instead.
  */
 public final class LiveRows {
+  private static final long KEPT_BYTES = 4 << 20;
+  private static final int ROW_OVERHEAD_BYTES = 200;
+
   private final EntryLog log;
   private final Query query;
   private final long compactRevision;
   private final BitSet alive;
+  private final Optional<List<RevisionRecord>> kept;
 
-  private LiveRows(EntryLog log, Query query, long compactRevision, BitSet alive) {
+  private LiveRows(
+      EntryLog log,
+      Query query,
+      long compactRevision,
+      BitSet alive,
+      Optional<List<RevisionRecord>> kept) {
     this.log = log;
     this.query = query;
     this.compactRevision = compactRevision;
     this.alive = alive;
+    this.kept = kept;
   }
 
   /** Whether the tombstone of a key stays that was deleted exactly at the compact revision. */
@@ -51,14 +67,45 @@ public final class LiveRows {
       throws IOException {
     try (LastRowOfEachKey last = new LastRowOfEachKey(spoolDirectory);
         SelectedRows rows = new SelectedRows(log, query)) {
+      FewRows few = new FewRows();
       Optional<RevisionRecord> row = rows.nextRow();
       while (row.isPresent() && row.get().main() <= compactRevision) {
         boolean stays =
             tombstone == TombstoneAtCompact.STAYS && row.get().main() == compactRevision;
         last.add(row.get().key(), !row.get().tombstone() || stays);
+        few.add(row.get(), !row.get().tombstone() || stays);
         row = rows.nextRow();
       }
-      return new LiveRows(log, query, compactRevision, last.find());
+      return new LiveRows(
+          log, query, compactRevision, last.find(), row.isEmpty() ? few.rows() : Optional.empty());
+    }
+  }
+
+  /** Keeps the last row of each key in order, and gives up once they take too much memory. */
+  private static final class FewRows {
+    private final Map<ByteString, RevisionRecord> rows = new LinkedHashMap<>();
+    private long bytes;
+
+    void add(RevisionRecord row, boolean remains) {
+      if (bytes > KEPT_BYTES) {
+        return;
+      }
+      RevisionRecord replaced = rows.remove(row.key());
+      bytes -= replaced == null ? 0 : ROW_OVERHEAD_BYTES + replaced.value().size();
+      if (remains) {
+        // A slice would keep its whole frame in memory.
+        ByteString value = ByteString.copyFrom(row.value().asReadOnlyByteBuffer());
+        RevisionRecord copy = new RevisionRecord(row.revision(), row.tombstone(), value);
+        rows.put(copy.key(), copy);
+        bytes += ROW_OVERHEAD_BYTES + value.size();
+      }
+      if (bytes > KEPT_BYTES) {
+        rows.clear();
+      }
+    }
+
+    Optional<List<RevisionRecord>> rows() {
+      return bytes > KEPT_BYTES ? Optional.empty() : Optional.of(List.copyOf(rows.values()));
     }
   }
 
@@ -75,6 +122,7 @@ public final class LiveRows {
   /** A pass over the rows. Confined to one thread. */
   public final class Cursor implements AutoCloseable {
     private final SelectedRows rows;
+    private final Optional<Iterator<RevisionRecord>> known = kept.map(List::iterator);
     private int number;
 
     private Cursor(SelectedRows rows) {
@@ -83,6 +131,9 @@ public final class LiveRows {
 
     /** The next row, or empty at the end. */
     public Optional<RevisionRecord> next() throws IOException {
+      if (known.isPresent()) {
+        return known.filter(Iterator::hasNext).map(Iterator::next);
+      }
       Optional<RevisionRecord> row = rows.nextRow();
       while (row.isPresent() && row.get().main() <= compactRevision && !alive.get(number++)) {
         row = rows.nextRow();

@@ -1,16 +1,20 @@
 package io.lodestone.repository.lookup;
 
+import com.google.common.collect.Iterables;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Items;
 import io.lodestone.repository.chain.KeyIndexes;
+import io.lodestone.repository.chain.LogIndexes;
+import io.lodestone.repository.chain.LogIndexes.SkippedEntry;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
-import io.lodestone.repository.format.FrameReader;
-import io.lodestone.repository.format.KeyIndexHeader.PartKeys;
+import io.lodestone.repository.format.KeyRanges;
+import io.lodestone.repository.format.KeySearch;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.MissingObjectException;
@@ -18,9 +22,11 @@ import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Searches some entries of a backup log for the rows (changes of keys) that match a query. Returns
@@ -28,16 +34,19 @@ import java.util.Optional;
  * time of the revision. Rows from a base (a full snapshot) have no such item, because a base does
  * not have the times of earlier revisions.
  *
- * <p>Does not read parts (objects with content) that cannot contain a match. Checks each object,
- * and the hashes that link the entries. If entries are merged while they are read, the search
- * continues in the merged object. Holds one object in memory. Confined to one thread.
+ * <p>Does not read the entries, parts and frames that an index rules out. Checks what it reads, and
+ * the hashes that link the entries. If entries are merged while they are read, the search continues
+ * in the merged object. Holds one object in memory. Confined to one thread.
  */
 public final class SelectedRows implements AutoCloseable {
   private static final int HEADERS_BACK = 4;
 
   private final EntryLog log;
   private final ReadAhead<OpenedObject<EntryHeader>> entries;
-  private final Optional<KeyRange> keys;
+  private final Optional<KeyRanges> keys;
+  private final boolean newestOnly;
+  private final KeyIndexes partIndexes;
+  private final LogIndexes logIndexes;
   private final long toSeq;
   private final long lastRevision;
   private final AgentAbsence absence = new AgentAbsence();
@@ -49,9 +58,8 @@ public final class SelectedRows implements AutoCloseable {
   private long previousRevision;
   private Optional<OpenedObject<EntryHeader>> entry = Optional.empty();
   private Iterator<PartReference> parts = List.<PartReference>of().iterator();
-  private Optional<FrameReader> frames = Optional.empty();
-  private Optional<String> indexedSet = Optional.empty();
-  private Optional<KeyIndexes> indexes = Optional.empty();
+  private Iterator<Supplier<Items>> pieces = Collections.emptyIterator();
+  private Optional<Items> frames = Optional.empty();
   private boolean inEntry;
 
   /** The last row that was delivered. A repeated read skips all rows up to it. */
@@ -70,13 +78,37 @@ public final class SelectedRows implements AutoCloseable {
   }
 
   public SelectedRows(EntryLog log, Query query) {
+    this(log, query, query.keys().map(KeyRanges::of), false);
+  }
+
+  private SelectedRows(EntryLog log, Query query, Optional<KeyRanges> keys, boolean newestOnly) {
     this.log = log;
-    this.entries = ReadAhead.entries(log);
-    this.keys = query.keys();
+    this.keys = keys;
+    this.newestOnly = newestOnly;
     this.seq = query.fromSeq();
     this.toSeq = query.toSeq();
     this.reached = new Revision(query.afterRevision(), Long.MAX_VALUE);
     this.lastRevision = query.lastRevision();
+    this.partIndexes = new KeyIndexes(log, this::search);
+    this.logIndexes = new LogIndexes(log, seq, toSeq, this::search);
+    this.entries = ReadAhead.entries(log, logIndexes);
+  }
+
+  /**
+   * Searches for the state of some keys at a revision. Delivers the last row of each key, but may
+   * leave out any of its earlier rows.
+   *
+   * @param toSeq the entry that completes the revision, or a later one
+   */
+  public static SelectedRows newest(
+      EntryLog log, KeyRanges keys, long fromSeq, long toSeq, long revision) {
+    return new SelectedRows(
+        log, Query.everything(fromSeq, toSeq, revision), Optional.of(keys), true);
+  }
+
+  private KeySearch search() {
+    boolean isWhole = reached.sub() == Long.MAX_VALUE && reached.main() < Long.MAX_VALUE;
+    return new KeySearch(keys, reached.main() + (isWhole ? 1 : 0), lastRevision, newestOnly);
   }
 
   /** The next row, or the Complete after it; empty at the end. */
@@ -96,10 +128,13 @@ public final class SelectedRows implements AutoCloseable {
           return item;
         }
       } else if (item.get() instanceof Complete mark) {
-        absence.pass(mark.revision(), mark.at());
+        absence.pass(mark);
         if (awaitsComplete) {
           awaitsComplete = false;
           return item;
+        }
+        if (mark.revision() > lastRevision) {
+          close();
         }
       }
     }
@@ -116,11 +151,11 @@ public final class SelectedRows implements AutoCloseable {
   }
 
   private void passBeginning(EntryHeader header) {
-    header.first().ifPresent(first -> absence.pass(first.revision(), first.at()));
+    header.first().ifPresent(first -> absence.pass(new Complete(first.revision(), first.at())));
   }
 
   private void passEnd(EntryHeader header) {
-    absence.pass(header.state().revision(), header.state().at());
+    absence.pass(new Complete(header.state().revision(), header.state().at()));
   }
 
   /** Returns whether the last Complete has the time at which an absent agent caught up. */
@@ -144,12 +179,14 @@ public final class SelectedRows implements AutoCloseable {
   private boolean openFrames() throws IOException {
     while (entry.isPresent() || seq <= toSeq) {
       if (entry.isEmpty()) {
-        openEntry();
+        skipOrOpenEntry();
+      } else if (pieces.hasNext()) {
+        frames = Optional.of(pieces.next().get());
       } else if (parts.hasNext()) {
         openPart(parts.next());
       } else if (!inEntry) {
         inEntry = true;
-        frames = Optional.of(entry.get().frames());
+        frames = Optional.of(Items.of(entry.get().frames()));
       } else {
         previous = Optional.of(ChainLink.of(entry.get()));
         previousRevision = entry.get().header().state().revision();
@@ -162,6 +199,19 @@ public final class SelectedRows implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  private void skipOrOpenEntry() throws IOException {
+    Optional<SkippedEntry> skipped = logIndexes.skipped(seq);
+    if (skipped.isEmpty()
+        || !previous.equals(Optional.of(new ChainLink(seq - 1, skipped.get().previous())))) {
+      openEntry();
+      return;
+    }
+    frames = Optional.of(Items.of(skipped.get().marks()));
+    previous = Optional.of(skipped.get().link());
+    previousRevision = Iterables.getLast(skipped.get().marks()).revision();
+    seq++;
   }
 
   private void openEntry() throws IOException {
@@ -190,11 +240,8 @@ public final class SelectedRows implements AutoCloseable {
   }
 
   private void openPart(PartReference part) throws IOException {
-    if (!mayMatter(part)) {
-      return;
-    }
     try {
-      frames = Optional.of(log.read(part).frames());
+      pieces = partIndexes.read(part, awaitsComplete).iterator();
     } catch (MissingObjectException e) {
       OpenedObject<EntryHeader> gone = entry.orElseThrow();
       openEntry();
@@ -204,26 +251,8 @@ public final class SelectedRows implements AutoCloseable {
     }
   }
 
-  private boolean mayMatter(PartReference part) throws IOException {
-    if (awaitsComplete) {
-      return true;
-    }
-    if (!indexedSet.equals(Optional.of(part.set()))) {
-      indexes = Optional.of(KeyIndexes.of(log, part.set()));
-      indexedSet = Optional.of(part.set());
-    }
-    KeyIndexes index = indexes.orElseThrow();
-    Optional<PartKeys> known = index.of(part.number());
-    boolean outside =
-        known.isPresent()
-            && (known.get().records() == 0
-                || known.get().firstRevision() > lastRevision
-                || known.get().lastRevision() < reached.main());
-    return !outside && (keys.isEmpty() || index.mayContain(part.number(), keys.get()));
-  }
-
   private void closeFrames() {
-    frames.ifPresent(FrameReader::close);
+    frames.ifPresent(Items::close);
     frames = Optional.empty();
   }
 
@@ -233,6 +262,7 @@ public final class SelectedRows implements AutoCloseable {
     closeFrames();
     entry = Optional.empty();
     parts = List.<PartReference>of().iterator();
+    pieces = Collections.emptyIterator();
     seq = Long.MAX_VALUE;
   }
 }

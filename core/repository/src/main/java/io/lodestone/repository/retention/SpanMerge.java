@@ -233,7 +233,7 @@ public final class SpanMerge {
       }
       // Finishes the content even if it is not needed: parts that are still being stored could not
       // be deleted.
-      Content content = builder.finish();
+      Content content = builder.finishIndexed();
       if (items.isBeyond()) {
         builder.discard(log.store());
         return Optional.empty();

@@ -1,83 +1,90 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.VerifyReport.Problem;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.LogIndexNames;
 import io.lodestone.repository.format.EntryHeader;
-import io.lodestone.repository.format.KeyHash;
-import io.lodestone.repository.format.KeyIndexHeader;
-import io.lodestone.repository.format.KeyIndexHeader.PartKeys;
-import io.lodestone.repository.format.KeyIndexSlice;
-import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that the key indexes of an entry contain all keys of that entry. A lookup would not find a
- * key that is missing there. Holds one index in memory. Confined to one thread.
+ * Checks that the key indexes of a log name the keys of its entries. A lookup would not find a key
+ * that is missing there. Holds one index in memory. Confined to one thread.
  */
 final class KeyIndexCheck {
   private final EntryLog log;
-  private final Iterator<PartReference> parts;
-  private Optional<String> set = Optional.empty();
-  private Iterator<String> names = Collections.emptyIterator();
-  private Optional<OpenedObject<KeyIndexHeader>> index = Optional.empty();
-  private Optional<PartKeys> part = Optional.empty();
-  private long left;
-  private boolean knows = true;
+  private final LogIndexNames logIndexes;
   private final List<Problem> problems = new ArrayList<>();
 
-  KeyIndexCheck(EntryLog log, EntryHeader header) {
+  private Iterator<PartReference> parts = Collections.emptyIterator();
+  private String set = "";
+  private Iterator<String> names = Collections.emptyIterator();
+
+  private String opened = "";
+  private List<BlockCheck> ofOpened = List.of();
+
+  /** The blocks of the current part or entry that have not begun. */
+  private final Deque<BlockCheck> waiting = new ArrayDeque<>();
+
+  private Optional<BlockCheck> block = Optional.empty();
+  private long left;
+  private boolean knows;
+
+  KeyIndexCheck(EntryLog log, long firstSeq, long lastSeq) {
     this.log = log;
-    this.parts = header.parts().iterator();
+    this.logIndexes = new LogIndexNames(log, firstSeq, lastSeq);
   }
 
-  /** The problems that were found so far, each with its object. */
-  List<Problem> problems() {
-    return List.copyOf(problems);
+  /** Begins with the content of an entry. */
+  void begin(EntryHeader entry) throws IOException {
+    parts = entry.parts().iterator();
+    waiting.clear();
+    left = 0;
+    knows = true;
+    if (entry.parts().isEmpty() && entry.kind() == EntryHeader.Kind.SEGMENT) {
+      expect(logIndexes.of(entry.seq()), entry.seq());
+    }
   }
 
   /** Takes the next row of the entry's content. */
   void take(RevisionRecord row) throws IOException {
     while (knows && left == 0) {
-      nextPart();
+      if (waiting.isEmpty()) {
+        nextPart();
+      } else {
+        block = Optional.of(waiting.remove());
+        left = block.get().records();
+      }
     }
-    if (knows) {
-      left--;
-      check(row);
-    }
-  }
-
-  private void check(RevisionRecord row) {
-    OpenedObject<KeyIndexHeader> opened = index.orElseThrow();
-    PartKeys keys = part.orElseThrow();
-    KeyHash hash = KeyHash.of(row.key());
-    boolean reported =
-        OpenedObject.slice(opened, hash).mayContain(keys.number(), hash)
-            && KeyIndexSlice.mayOverlap(keys, KeyRange.single(row.key()))
-            && row.main() >= keys.firstRevision()
-            && row.main() <= keys.lastRevision();
-    if (!reported) {
-      String what = "it omits a key that part " + keys.number() + " has at " + row.main();
-      problems.add(new Problem(opened.name(), what));
+    left--;
+    if (knows && !block.orElseThrow().fits().test(row)) {
+      String what = "it does not name the keys that were written up to revision " + row.main();
+      problems.add(new Problem(block.get().index(), what));
       knows = false;
     }
   }
 
-  /** Checks the remaining parts of the last set, once the content has ended. */
-  void finish() throws IOException {
+  /** Opens the indexes of the entry's remaining parts, and returns the new problems. */
+  List<Problem> finish() throws IOException {
     while (parts.hasNext()) {
       nextPart();
     }
+    List<Problem> found = List.copyOf(problems);
+    problems.clear();
+    return found;
   }
 
   private void nextPart() throws IOException {
@@ -85,39 +92,45 @@ final class KeyIndexCheck {
       knows = false;
       return;
     }
-    PartReference next = parts.next();
-    if (!set.equals(Optional.of(next.set()))) {
-      set = Optional.of(next.set());
-      names = log.keyIndexes(next.set());
+    PartReference part = parts.next();
+    Optional<String> index = Optional.of(opened);
+    if (!set.equals(part.set())) {
+      set = part.set();
+      names = log.keyIndexes(set);
       index = Optional.empty();
     }
-    if (index.isEmpty() || index.get().header().lastPart() < next.number()) {
-      index = open(next.number());
+    index = index.filter(name -> name.startsWith(log.names().keyIndexes(set)));
+    while (names.hasNext()
+        && index.filter(name -> LineageObjectNames.lastPart(name) >= part.number()).isEmpty()) {
+      index = Optional.of(names.next());
     }
-    part =
-        index.stream()
-            .flatMap(opened -> opened.header().parts().stream())
-            .filter(keys -> keys.number() == next.number())
-            .findFirst();
-    knows &= part.isPresent();
-    left = part.map(PartKeys::records).orElse(0L);
+    expect(index, part.number());
   }
 
-  /** The key index of a part; empty if it is damaged or absent. */
-  private Optional<OpenedObject<KeyIndexHeader>> open(int number) throws IOException {
-    while (names.hasNext()) {
-      String name = names.next();
-      try {
-        OpenedObject<KeyIndexHeader> opened = log.readKeyIndex(name);
-        if (opened.header().lastPart() >= number) {
-          return Optional.of(opened);
-        }
-      } catch (UnreachableStoreException | RefusedStoreException e) {
-        throw e; // what could not be read is not damaged
-      } catch (LodestoneException e) {
-        problems.add(new Problem(name, e.getMessage()));
-      }
+  private void expect(Optional<String> index, long number) throws IOException {
+    if (index.isPresent() && !index.get().equals(opened)) {
+      opened = index.get();
+      ofOpened = open(opened);
     }
-    return Optional.empty();
+    List<BlockCheck> blocks =
+        ofOpened.stream().filter(check -> index.isPresent() && check.number() == number).toList();
+    waiting.addAll(blocks);
+    knows &= !blocks.isEmpty();
+  }
+
+  /** Returns nothing if the index is damaged, or was deleted by a merge. */
+  private List<BlockCheck> open(String name) throws IOException {
+    try {
+      return LineageObjectNames.isSortedIndex(name)
+          ? BlockCheck.ofSorted(name, log.readSortedIndex(name))
+          : BlockCheck.ofFilters(log.readFilters(name));
+    } catch (UnreachableStoreException | RefusedStoreException e) {
+      throw e; // what could not be read is not damaged
+    } catch (MissingObjectException e) {
+      return List.of();
+    } catch (LodestoneException e) {
+      problems.add(new Problem(name, e.getMessage()));
+      return List.of();
+    }
   }
 }

@@ -57,6 +57,7 @@ public final class RepositoryVerifier {
 
   private EntryLog log;
   private ReadAhead<OpenedObject<EntryHeader>> ahead;
+  private KeyIndexCheck keys;
   private long end;
   private LineageObjectNames names;
   private Optional<ChainLink> previous = Optional.empty();
@@ -94,6 +95,7 @@ public final class RepositoryVerifier {
     before = Optional.empty();
     ahead = ReadAhead.entries(log);
     end = checkedEnd();
+    keys = new KeyIndexCheck(log, 0, end);
     long expected = 0;
     Iterator<StoredObject> entries = store.list(names.entries(), "");
     while (entries.hasNext()) {
@@ -310,10 +312,9 @@ public final class RepositoryVerifier {
       return;
     }
     try (LogStream items = LogStream.of(log, entry)) {
-      KeyIndexCheck keys = new KeyIndexCheck(log, header);
-      replay(items, order.get(), keys);
-      keys.finish();
-      problems.addAll(keys.problems());
+      keys.begin(header);
+      replay(items, order.get());
+      problems.addAll(keys.finish());
       header.parts().forEach(part -> read(part.bytes()));
       namedParts += header.parts().size();
     } catch (UnreachableStoreException | RefusedStoreException e) {
@@ -328,7 +329,7 @@ public final class RepositoryVerifier {
     }
   }
 
-  private void replay(LogStream items, StreamOrder stream, KeyIndexCheck keys)
+  private void replay(LogStream items, StreamOrder stream)
       throws IOException, InterruptedException {
     for (StreamItem item = items.next(); !(item instanceof End); item = items.next()) {
       stream.advance(item);
