@@ -3,6 +3,7 @@ package io.lodestone.restore;
 import com.google.common.base.Preconditions;
 import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.BackupVerdict;
@@ -200,7 +201,9 @@ public final class BackupRepository extends RestoreSource {
       RecoveryTarget point,
       Consumer<String> warnings)
       throws IOException {
-    DeletedKeys keys = new DeletedKeys(selection, rules.deleteExtra(), point, Long.MAX_VALUE);
+    DeletedKeys keys =
+        new DeletedKeys(
+            selection, Optional.of(selection.ranges()), rules.deleteExtra(), point, Long.MAX_VALUE);
     try (Repository repository = open(openStore(), warnings)) {
       Repository view = repository.forReport();
       Optional<StateBeforeDeletion> found =
@@ -386,6 +389,26 @@ public final class BackupRepository extends RestoreSource {
   @Override
   OpenedSource open(RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
       throws IOException, InterruptedException {
+    return open(point, listener, downloads, Optional.empty());
+  }
+
+  @Override
+  OpenedSource openKeys(RecoveryTarget point, RestoreListener listener, List<KeyRange> keys)
+      throws IOException, InterruptedException {
+    return open(point, listener, Optional.empty(), Optional.of(keys));
+  }
+
+  private static RevisionStream stream(RepositorySource history, Optional<List<KeyRange>> only)
+      throws IOException {
+    return only.isPresent() ? history.openKeys(only.get()) : history.openAtBase(Reason.INITIAL);
+  }
+
+  private OpenedSource open(
+      RecoveryTarget point,
+      RestoreListener listener,
+      Optional<Path> downloads,
+      Optional<List<KeyRange>> only)
+      throws IOException, InterruptedException {
     ObjectStore store = openStore();
     Optional<DownloadCache> cache =
         downloads.isPresent() ? Optional.of(cache(downloads.get(), store)) : Optional.empty();
@@ -402,10 +425,13 @@ public final class BackupRepository extends RestoreSource {
       RepositorySource history = resolve(view, point).readingAhead(objectsAhead);
       BackupPoint found = pointOf(view, history);
       List<Harm> harms = new ArrayList<>();
-      Runnable bytes = listener.wantsBytes() ? byteReporter(history, reads, listener) : () -> {};
+      Runnable bytes =
+          listener.wantsBytes() && only.isEmpty()
+              ? byteReporter(history, reads, listener)
+              : () -> {};
       Passwords kept =
           keepsPasswords ? keptPasswords(view, found, listener, harms::add) : Passwords.NONE;
-      RevisionStream stream = kept.applyTo(atPoint(() -> history.openAtBase(Reason.INITIAL)));
+      RevisionStream stream = kept.applyTo(atPoint(() -> stream(history, only)));
       return new OpenedSource(
           stream, listener, new Opened(repository, view, found, bytes, cache, harms));
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -491,10 +517,9 @@ public final class BackupRepository extends RestoreSource {
       BackupPoint point =
           new BackupPoint(state.lineage(), state.revision(), view.tail(state.lineage()));
       RevisionStream stream =
-          view.source(state.lineage())
-              .at(state.revision())
-              .readingAhead(objectsAhead)
-              .openAtBase(Reason.INITIAL);
+          stream(
+              view.source(state.lineage()).at(state.revision()).readingAhead(objectsAhead),
+              keys.only());
       Opened owner = new Opened(repository, view, point, () -> {}, Optional.empty(), List.of());
       return Optional.of(new OpenedSource(state.applyTo(stream), listener, owner));
     } catch (IOException | RuntimeException e) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class DeletedKeys {
   private final KeySelection selection;
+  private final Optional<List<KeyRange>> only;
   private final boolean emptyPrefixes;
   private final RecoveryTarget asked;
 
@@ -40,12 +41,19 @@ final class DeletedKeys {
   private Optional<StateBeforeDeletion> found = Optional.empty();
 
   /**
+   * @param only what has to be read of the source; empty for everything
    * @param emptyPrefixes whether a prefix that lacks keys is wanted as it is
    * @param asked the point as a person named it
    * @param upTo later revisions of the backup do not count
    */
-  DeletedKeys(KeySelection selection, boolean emptyPrefixes, RecoveryTarget asked, long upTo) {
+  DeletedKeys(
+      KeySelection selection,
+      Optional<List<KeyRange>> only,
+      boolean emptyPrefixes,
+      RecoveryTarget asked,
+      long upTo) {
     this.selection = selection;
+    this.only = only;
     this.emptyPrefixes = emptyPrefixes;
     this.asked = asked;
     this.upTo = upTo;
@@ -57,7 +65,7 @@ final class DeletedKeys {
    * @param writes for each of {@link #partlyPresent}, how many keys the newest state would write
    */
   DeletedKeys knowing(Map<ByteString, Long> writes) {
-    DeletedKeys again = new DeletedKeys(selection, emptyPrefixes, asked, upTo);
+    DeletedKeys again = new DeletedKeys(selection, only, emptyPrefixes, asked, upTo);
     again.newestWrites = Map.copyOf(writes);
     return again;
   }
@@ -67,6 +75,10 @@ final class DeletedKeys {
     return mayApply()
         ? restore.source().openBeforeDeletion(this, restore.listener(), spool)
         : Optional.empty();
+  }
+
+  Optional<List<KeyRange>> only() {
+    return only;
   }
 
   /** The set that was opened. It is closed with its source. */

@@ -28,6 +28,7 @@ import io.lodestone.restore.keys.UndoneKeys;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.restore.root.Workspace;
 import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.DiskReserve;
 import java.io.Closeable;
 import java.io.IOException;
@@ -327,9 +328,21 @@ public final class KeysOperation implements Operation<KeysPlan, PartialRestoreRe
     SelectedKeys keys = SelectedKeys.read(stream, selection, set, folder);
     resources.<Closeable>register(keys::close);
     if (!undoesChanges()) {
-      keys.requireAll(rules.deleteExtra() || set.isPresent());
+      requireAll(keys, rules.deleteExtra() || set.isPresent(), opened);
     }
     return new Source(cluster, keys, opened.point(), search.found(), isOwn);
+  }
+
+  /** Only the selection was read of a repository, but the failure names a similar key. */
+  private static void requireAll(SelectedKeys keys, boolean emptyPrefixes, OpenedSource opened)
+      throws IOException, InterruptedException {
+    if (keys.hasEmptyName(emptyPrefixes) && opened.history().isPresent()) {
+      long revision = opened.point().orElseThrow().revision();
+      try (RevisionStream all = opened.history().get().at(revision).openAtBase(Reason.INITIAL)) {
+        keys.findSimilarIn(all);
+      }
+    }
+    keys.requireAll(emptyPrefixes);
   }
 
   /** Only a repository says whose backup it is. */

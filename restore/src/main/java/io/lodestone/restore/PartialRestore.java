@@ -3,6 +3,7 @@ package io.lodestone.restore;
 import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.Consent;
+import io.lodestone.api.KeyRange;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.RecoveryTarget;
@@ -11,6 +12,7 @@ import io.lodestone.restore.keys.KeySelection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,7 +43,7 @@ public final class PartialRestore {
   /** The fields of {@link DeletedKeys} that a caller can set. */
   record Request(RecoveryTarget asked, long upTo) {
     DeletedKeys of(KeySelection selection, KeyRestoreRules rules) {
-      return new DeletedKeys(selection, rules.deleteExtra(), asked, upTo);
+      return new DeletedKeys(selection, needed(selection, rules), rules.deleteExtra(), asked, upTo);
     }
   }
 
@@ -142,7 +144,16 @@ public final class PartialRestore {
   OpenedSource openAtPoint() throws IOException, InterruptedException {
     boolean isLocated =
         request.upTo < Long.MAX_VALUE && request.asked.equals(RecoveryTarget.NEWEST);
-    return (isLocated ? restore.at(request.upTo) : restore).open(Optional.empty());
+    Restore located = isLocated ? restore.at(request.upTo) : restore;
+    Optional<List<KeyRange>> only = needed(selection, rules());
+    return only.isPresent()
+        ? located.source().openKeys(located.point(), located.listener(), only.get())
+        : located.open(Optional.empty());
+  }
+
+  /** Returns empty if the whole source is needed, since any part of it may have a lease. */
+  private static Optional<List<KeyRange>> needed(KeySelection selection, KeyRestoreRules rules) {
+    return rules.grantLeases() ? Optional.empty() : Optional.of(selection.ranges());
   }
 
   Restore restore() {

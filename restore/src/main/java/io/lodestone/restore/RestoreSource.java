@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import io.lodestone.api.Harm;
+import io.lodestone.api.KeyRange;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.LogEnd;
 import io.lodestone.repository.RecoveryTarget;
@@ -107,6 +108,12 @@ public abstract class RestoreSource {
   abstract OpenedSource open(
       RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
       throws IOException, InterruptedException;
+
+  /** Opens the source for a reader that needs only these keys, and no leases. */
+  OpenedSource openKeys(RecoveryTarget point, RestoreListener listener, List<KeyRange> keys)
+      throws IOException, InterruptedException {
+    return open(point, listener, Optional.empty());
+  }
 
   /** Returns this source with the passwords that a full restore gives its users. */
   RestoreSource forFullRestore() {

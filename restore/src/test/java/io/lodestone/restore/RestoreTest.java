@@ -316,6 +316,32 @@ final class RestoreTest {
         .isInstanceOf(KeyNotFoundException.class);
   }
 
+  @Test
+  void namesSimilarKeyOutsideTheSelection() {
+    assertThatThrownBy(keys(Restore.from(backup()).at(5), "b/55")::plan)
+        .isInstanceOfSatisfying(
+            KeyNotFoundException.class,
+            failure -> assertThat(failure.hint()).contains("the nearest key is b/5;"));
+  }
+
+  @Test
+  void readsOnlyTheRowsOfSelectedKeys() throws Exception {
+    List<Long> read = new ArrayList<>();
+    RestoreListener listener =
+        new RestoreListener() {
+          @Override
+          public void rowsRead(long rows) {
+            read.add(rows);
+          }
+        };
+
+    PartialRestoreResult plan =
+        keys(Restore.from(backup()).at(5).reportingTo(listener), "b/4").plan();
+
+    assertThat(read).containsExactly(1L);
+    assertThat(plan.stateOf()).isEqualTo(timeOf(5));
+  }
+
   private PartialRestore keys(Restore restore, String prefix) {
     return restore
         .keys(KeySelection.prefix(prefix))

@@ -1,6 +1,7 @@
 package io.lodestone.restore.keys;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import java.util.Comparator;
@@ -37,6 +38,13 @@ public record KeySelection(List<ByteString> keys, List<ByteString> prefixes, Lis
   /** Selects the keys that begin with these bytes, under their own names. */
   public static KeySelection prefix(ByteString prefix) {
     return new KeySelection(List.of(), List.of(prefix), List.of());
+  }
+
+  /** The selected keys, under their old names. */
+  public List<KeyRange> ranges() {
+    return Stream.concat(
+            keys.stream().map(KeyRange::single), prefixes.stream().map(KeyRange::prefix))
+        .toList();
   }
 
   public boolean contains(ByteString key) {

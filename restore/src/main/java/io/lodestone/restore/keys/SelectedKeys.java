@@ -5,27 +5,23 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.RangeRequest;
-import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.mvcc.Engine;
-import io.lodestone.mvcc.EngineOptions;
-import io.lodestone.mvcc.EngineView;
-import io.lodestone.mvcc.stream.EngineSink;
 import io.lodestone.restore.keys.KeySelection.Rename;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
-import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.LeaseGone;
 import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.spill.EntryCursor;
+import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,65 +30,140 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Reads the selected keys from a stream, and keeps their final state in a temporary store on disk.
+ * Reads the selected keys from a stream, and keeps their final state in a map that spills to disk.
  * So memory does not depend on their number. Confined to one thread; closing it does not delete the
  * directory.
  */
 public final class SelectedKeys implements AutoCloseable {
   private static final int PAGE = 256;
   private static final int PAGE_BYTES = 8 << 20;
+  private static final int MEMORY_BYTES = 8 << 20;
   private static final ByteString FIRST = ByteString.copyFrom(new byte[] {0});
 
-  private final Engine engine;
-  private final EngineView view;
-  private final int pageKeys;
+  /** Stands for a deletion among the rows of an incomplete revision. */
+  private static final ByteString DELETED = ByteString.copyFrom(new byte[] {0});
+
   private final KeySelection selection;
   private final Optional<UndoneKeys> undone;
-  private final Map<Long, Long> ttls;
-  private final Instant at;
+  private final Path directory;
   private final SimilarKeys nearest;
+  private final Map<Long, Long> ttls = new HashMap<>();
+  private SpillingMap rows;
 
-  private SelectedKeys(
-      Engine engine,
-      KeySelection selection,
-      Optional<UndoneKeys> undone,
-      Map<Long, Long> ttls,
-      Instant at,
-      SimilarKeys nearest,
-      int largestRowBytes) {
-    this.pageKeys = Math.max(1, Math.min(PAGE, PAGE_BYTES / largestRowBytes));
-    this.nearest = nearest;
-    this.engine = engine;
-    this.view = engine.view();
+  /** The changes of a revision after the base that is not complete yet. */
+  private Optional<SpillingMap> incomplete = Optional.empty();
+
+  private Instant at = Instant.EPOCH;
+  private long revision;
+
+  private SelectedKeys(KeySelection selection, Optional<UndoneKeys> undone, Path directory) {
     this.selection = selection;
     this.undone = undone;
-    this.ttls = ttls;
-    this.at = at;
+    this.directory = directory;
+    this.nearest = new SimilarKeys(selection);
+    this.rows = new SpillingMap(directory, MEMORY_BYTES);
   }
 
   /**
    * Reads {@code stream} to its end; the caller closes it.
    *
-   * @param directory must not exist; needs as much space as the selected keys and their history
+   * @param directory needs as much space as the selected keys and their history
    * @param undone if present, only the selected keys of this set are read
    */
   public static SelectedKeys read(
       RevisionStream stream, KeySelection selection, Optional<UndoneKeys> undone, Path directory)
       throws IOException, InterruptedException {
-    Reading reading = new Reading(selection, undone, directory);
+    SelectedKeys keys = new SelectedKeys(selection, undone, directory);
     try {
-      reading.all(stream);
-    } finally {
-      reading.close();
+      for (StreamItem item = stream.next(); !(item instanceof End); item = stream.next()) {
+        keys.take(item);
+      }
+      if (keys.revision == 0) {
+        throw new LodestoneException(
+            "the source has no complete base", "choose another source, or an earlier point");
+      }
+      return keys;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      keys.close();
+      throw e;
     }
-    return new SelectedKeys(
-        Engine.open(directory, EngineOptions.DEFAULT),
-        selection,
-        undone,
-        reading.ttls,
-        reading.at,
-        reading.nearest,
-        reading.largestRowBytes);
+  }
+
+  private void take(StreamItem item) throws IOException {
+    if (item instanceof RevisionRecord row) {
+      take(row);
+    } else if (item instanceof Complete mark) {
+      complete(mark);
+    } else if (item instanceof LeaseState lease) {
+      ttls.put(lease.id().value(), lease.grantedTtlSeconds());
+    } else if (item instanceof LeaseGone gone) {
+      ttls.remove(gone.id().value());
+    } else if (item instanceof BaseStart start) {
+      start.prefix().ifPresent(selection::requireBelow);
+      close();
+      rows = new SpillingMap(directory, MEMORY_BYTES);
+      ttls.clear();
+      revision = 0;
+    }
+  }
+
+  private void take(RevisionRecord row) throws IOException {
+    ByteString key = row.key();
+    if (key.isEmpty()) {
+      return; // the row of a revision bump
+    }
+    if (!selection.contains(key) || (undone.isPresent() && !undone.get().contains(key))) {
+      nearest.add(key);
+      return;
+    }
+    ByteString value = row.tombstone() ? DELETED : ByteString.copyFrom(row.value().toByteArray());
+    if (revision == 0) {
+      apply(ByteString.copyFrom(key.toByteArray()), value);
+      return;
+    }
+    if (incomplete.isEmpty()) {
+      incomplete = Optional.of(new SpillingMap(directory, MEMORY_BYTES));
+    }
+    incomplete.get().put(ByteString.copyFrom(key.toByteArray()), value);
+  }
+
+  private void apply(ByteString key, ByteString value) throws IOException {
+    if (value.equals(DELETED)) {
+      rows.remove(key);
+    } else {
+      rows.put(key, value);
+    }
+  }
+
+  private void complete(Complete mark) throws IOException {
+    if (incomplete.isPresent()) {
+      try (SpillingMap changes = incomplete.get()) {
+        for (EntryCursor change = changes.entries(KeyRange.all()); change.next(); ) {
+          apply(
+              ByteString.copyFrom(change.key().toByteArray()),
+              ByteString.copyFrom(change.value().toByteArray()));
+        }
+      }
+      incomplete = Optional.empty();
+    }
+    revision = mark.revision();
+    at = mark.at();
+  }
+
+  /** Whether {@link #requireAll} fails for a selected name. */
+  public boolean hasEmptyName(boolean emptyPrefixes) {
+    return selection.keys().stream().anyMatch(key -> get(key).isEmpty())
+        || (!emptyPrefixes
+            && selection.prefixes().stream().anyMatch(one -> !one.isEmpty() && isEmptyBelow(one)));
+  }
+
+  /** Reads a stream with more keys than the first, for the message of {@link #requireAll}. */
+  public void findSimilarIn(RevisionStream stream) throws IOException, InterruptedException {
+    for (StreamItem item = stream.next(); !(item instanceof End); item = stream.next()) {
+      if (item instanceof RevisionRecord row && !selection.contains(row.key())) {
+        nearest.add(row.key());
+      }
+    }
   }
 
   /**
@@ -125,15 +196,7 @@ public final class SelectedKeys implements AutoCloseable {
   }
 
   private boolean isEmptyBelow(ByteString prefix) {
-    KeyRange below = KeyRange.prefix(prefix);
-    RangeRequest first =
-        RangeRequest.newBuilder()
-            .setKey(below.start())
-            .setRangeEnd(below.end())
-            .setLimit(1)
-            .setKeysOnly(true)
-            .build();
-    return view.range(first).getKvsCount() == 0;
+    return page(KeyRange.prefix(prefix), 1).isEmpty();
   }
 
   Optional<UndoneKeys> undone() {
@@ -146,7 +209,7 @@ public final class SelectedKeys implements AutoCloseable {
 
   /** The main revision at which the keys had this state. */
   public long revision() {
-    return view.revision();
+    return revision;
   }
 
   /** A time at which the source had that revision. */
@@ -161,100 +224,44 @@ public final class SelectedKeys implements AutoCloseable {
   }
 
   Optional<KeyValue> get(ByteString key) {
-    RangeResponse found = view.range(RangeRequest.newBuilder().setKey(key).build());
-    return found.getKvsList().stream().findFirst();
+    try {
+      Optional<ByteString> row = rows.get(key);
+      return row.isEmpty() ? Optional.empty() : Optional.of(KeyValue.parseFrom(row.get()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The next keys after {@code last}, in ascending order; empty at the end. */
   List<KeyValue> after(Optional<ByteString> last) {
-    return view.keysFrom(last.map(key -> key.concat(FIRST)).orElse(FIRST), pageKeys);
+    return page(new KeyRange(last.map(key -> key.concat(FIRST)).orElse(FIRST), FIRST), PAGE);
+  }
+
+  private List<KeyValue> page(KeyRange range, int most) {
+    List<KeyValue> page = new ArrayList<>();
+    long bytes = 0;
+    try {
+      EntryCursor entry = rows.entries(range);
+      while (page.size() < most && bytes < PAGE_BYTES && entry.next()) {
+        ByteString row = entry.value();
+        bytes += row.size();
+        page.add(KeyValue.parseFrom(row));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return page;
   }
 
   @Override
-  public void close() {
-    view.close();
-    engine.close();
-  }
-
-  /** Turns base and tail into one base that has the selected rows only. */
-  private static final class Reading implements AutoCloseable {
-
-    private final KeySelection selection;
-    private final SimilarKeys nearest;
-    private final Path directory;
-    private final Optional<UndoneKeys> undone;
-    private final Map<Long, Long> ttls = new HashMap<>();
-    private Optional<EngineSink> sink = Optional.empty();
-    private Optional<BaseStart> base = Optional.empty();
-    private Instant at = Instant.EPOCH;
-    private long revision;
-
-    private int largestRowBytes = 1;
-
-    private Reading(KeySelection selection, Optional<UndoneKeys> undone, Path directory) {
-      this.selection = selection;
-      this.nearest = new SimilarKeys(selection);
-      this.directory = directory;
-      this.undone = undone;
-    }
-
-    private void all(RevisionStream stream) throws IOException, InterruptedException {
-      for (StreamItem item = stream.next(); !(item instanceof End); item = stream.next()) {
-        take(item);
+  public void close() throws IOException {
+    try {
+      if (incomplete.isPresent()) {
+        incomplete.get().close();
       }
-      if (sink.isEmpty() || revision == 0) {
-        throw new LodestoneException(
-            "the source has no complete base", "choose another source, or an earlier point");
-      }
-      EngineSink whole = sink.get();
-      whole.accept(base.orElseThrow());
-      whole.accept(Compaction.NEVER);
-      whole.accept(new Complete(revision, at));
-      whole.commit();
-    }
-
-    private void take(StreamItem item) throws IOException {
-      if (item instanceof RevisionRecord row) {
-        take(row);
-      } else if (item instanceof Complete mark) {
-        revision = mark.revision();
-        at = mark.at();
-      } else if (item instanceof LeaseState lease) {
-        ttls.put(lease.id().value(), lease.grantedTtlSeconds());
-      } else if (item instanceof LeaseGone gone) {
-        ttls.remove(gone.id().value());
-      } else if (item instanceof BaseStart start) {
-        begin(start);
-      }
-    }
-
-    /**
-     * Stores a row if it is selected. At the end, the sink removes the rows of an incomplete
-     * revision.
-     */
-    private void take(RevisionRecord row) throws IOException {
-      if (selection.contains(row.key()) && (undone.isEmpty() || undone.get().contains(row.key()))) {
-        largestRowBytes = Math.max(largestRowBytes, row.value().size());
-        sink.orElseThrow().acceptAhead(row);
-      } else {
-        nearest.add(row.key());
-      }
-    }
-
-    private void begin(BaseStart start) throws IOException {
-      close();
-      ttls.clear();
-      revision = 0;
-      sink = Optional.of(new EngineSink(directory, StoreImportOptions.EXACT));
-      start.prefix().ifPresent(selection::requireBelow);
-      base = Optional.of(new BaseStart(start.origin(), start.capturedAt(), start.reason()));
-    }
-
-    @Override
-    public void close() throws IOException {
-      if (sink.isPresent()) {
-        sink.get().close();
-      }
+    } finally {
+      incomplete = Optional.empty();
+      rows.close();
     }
   }
 
