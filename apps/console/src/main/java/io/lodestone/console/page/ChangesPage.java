@@ -149,11 +149,7 @@ public record ChangesPage(
     boolean byTime = parameters.choice("sort", Order.class).orElse(usual) == Order.TIME;
     Optional<KeyChange.Kind> kind = parameters.choice("kind", KeyChange.Kind.class);
     Predicate<ByteString> wanted = KeySearch.containing(parameters.bytes("text"));
-    BackupContents backup =
-        request
-            .cluster()
-            .repository()
-            .contents(to.lineage(), request.services().keys().spoolDirectory());
+    BackupContents backup = request.services().keys().contents(request.cluster(), to.lineage());
     Multiset<KeyChange.Kind> counts = EnumMultiset.create(KeyChange.Kind.class);
     Map<ByteString, Change> kept = new LinkedHashMap<>();
     backup.diff(
