@@ -1,5 +1,6 @@
 package io.lodestone.repository.chain;
 
+import io.lodestone.repository.format.ObjectBuffer;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
@@ -46,6 +47,8 @@ public final class KeyIndexes {
 
   private final EntryLog log;
   private final Supplier<KeySearch> search;
+  private final ObjectBuffer stored = new ObjectBuffer();
+  private final ObjectBuffer decrypted = new ObjectBuffer();
   private String set = "";
   private final NavigableMap<Integer, String> namesByLastPart = new TreeMap<>();
   private final Map<String, Optional<Answer>> batch = new HashMap<>();
@@ -70,7 +73,7 @@ public final class KeyIndexes {
 
   /**
    * Returns the pieces of a part in order. Together they have each record that the search needs,
-   * and the first Complete after it.
+   * and the first Complete after it. They are valid until the next call.
    *
    * @param awaitsComplete whether the part's first Complete is needed in any case
    */
@@ -93,8 +96,8 @@ public final class KeyIndexes {
     if (pieces.isPresent()) {
       return pieces.get();
     }
-    var whole = log.read(part);
-    return List.of(() -> Items.of(whole.frames()));
+    var whole = log.read(part, stored);
+    return List.of(() -> Items.of(whole.frames(decrypted)));
   }
 
   private void open(PartReference part) throws IOException {
