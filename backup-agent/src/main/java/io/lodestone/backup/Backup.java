@@ -665,7 +665,12 @@ public final class Backup implements Operation<Plan, BackupReport> {
           prefix.isEmpty() && cluster.isKine()
               ? KineSource.snapshots(cluster, follow, clock)
               : snapshots(cluster);
-      case CATCH_UP -> ChangeSources.of(cluster, prefix, follow, clock, Optional.empty());
+      case CATCH_UP -> {
+        RevisionSource watch = ChangeSources.of(cluster, prefix, follow, clock, Optional.empty());
+        yield prefix.isEmpty() && !cluster.isKine()
+            ? new SnapshotCatchUp(watch, cluster, follow, clock)
+            : watch;
+      }
       case FOLLOW ->
           ChangeSources.of(
               cluster, prefix, follow, clock, Optional.of(() -> begun().authChanged()));

@@ -53,7 +53,7 @@ public final class SnapshotFileSource implements RevisionSource {
   }
 
   /** Leaves out the rows before {@code first}. */
-  static SnapshotFileSource from(Path path, Revision first) {
+  public static SnapshotFileSource from(Path path, Revision first) {
     return new SnapshotFileSource(path, path.toString(), false, first);
   }
 
