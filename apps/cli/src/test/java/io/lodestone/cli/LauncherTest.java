@@ -49,6 +49,8 @@ final class LauncherTest {
     assertThat(flags("", "replica", "--follow")).contains("MinHeapFreeRatio=10");
     assertThat(flags("", "replica")).doesNotContain("MinHeapFreeRatio");
     assertThat(flags("", "backup", "agent")).contains("-XX:MaxHeapFreeRatio=25");
+    assertThat(flags("", "backup", "run")).doesNotContain("MaxInline");
+    assertThat(flags("", "backup", "run", "--until-caught-up")).contains("MaxInlineLevel=6");
     assertThat(flags("", "restore", "keys")).contains("MinHeapFreeRatio=15", "MaxInlineLevel=6");
     assertThat(flags("", "inspect", "keys")).contains(maxHeap(112)).doesNotContain("MaxInline");
   }
