@@ -164,7 +164,8 @@ final class NamedClusterCommandsTest {
         settings(),
         "  test: {repository: " + folder.resolve("none") + "}\n",
         StandardOpenOption.APPEND);
-    assertThat(run("backup get /greeting").err()).contains("several clusters", "prod, test (--cluster)");
+    assertThat(run("backup get /greeting").err())
+        .contains("several clusters", "prod, test (--cluster)");
     assertThat(run("backup list --cluster prd").err()).contains("has no cluster prd");
     Cli.Outcome status = run("status");
     assertThat(status.exitCode()).isEqualTo(ExitCodes.DAMAGE);
@@ -204,6 +205,40 @@ final class NamedClusterCommandsTest {
     assertThat(init("--config", folder.resolve("other/agent.yaml").toString()).err())
         .contains("a new key could not read");
     assertThat(run("backup agent --check -o json").succeeded().json().get("schedules")).hasSize(6);
+  }
+
+  @Test
+  void addsSecondClusterWithItsOwnKeyAndLogin() throws Exception {
+    init().succeeded();
+    Files.writeString(settings(), Files.readString(settings()) + "# ours\nagent-id: one\n");
+    String before = Files.readString(settings());
+    String add = "init --etcd-binary none " + folder.resolve("second") + " --endpoints ";
+    try (EtcdCluster second =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("small"))
+            .rootPassword("s3cret")
+            .start()) {
+      String small = add + second.endpoints().get(0);
+
+      assertThat(run(small).err()).contains("already contains settings", "(--cluster)");
+      assertThat(run(add + etcd.endpoints().get(0), "--cluster=small").err())
+          .contains("already, as prod");
+      assertThat(run(small, "--cluster=small").err()).contains("--user and --password-file");
+      assertThat(settings()).hasContent(before);
+
+      String[] named = {"--cluster=small", "--user=root:s3cret"};
+      assertThat(run(small, named).succeeded().err())
+          .contains("created a key", "restored it in a drill");
+      assertThat(run(small, named).succeeded().err()).contains("only does what is left");
+
+      assertThat(settings())
+          .content()
+          .startsWith(before.substring(0, before.indexOf("# ours")))
+          .endsWith("# ours\nagent-id: one\n")
+          .contains("small.keyset.json", "small.password")
+          .doesNotContain("s3cret");
+      run("backup snapshot --cluster small").succeeded();
+      assertThat(run("status").succeeded().out()).contains("prod: can be", "small: can be");
+    }
   }
 
   @Test

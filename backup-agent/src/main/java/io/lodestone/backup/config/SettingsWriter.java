@@ -68,7 +68,25 @@ public record SettingsWriter(AgentSettings settings) {
 
   /** Returns new settings with one cluster, and the usual schedules. */
   public static String draft(String name, NewCluster cluster) {
-    List<String> lines = new ArrayList<>(List.of("clusters:", "  " + quoted(name) + ":"));
+    return HEADING + "clusters:\n" + entry(name, cluster) + "\n";
+  }
+
+  /** Adds such a cluster after the others. */
+  public SettingsWriter withCluster(String name, NewCluster cluster) {
+    return withText(YamlText.append(text(), "clusters", entry(name, cluster).stripIndent()));
+  }
+
+  /** Whether these settings are the others, apart from comments and further clusters. */
+  public boolean includes(SettingsWriter other) {
+    Map<String, Object> root = root();
+    Map<String, Object> clusters = YamlText.group(root.get("clusters"));
+    clusters.keySet().retainAll(other.settings().names());
+    root.put("clusters", clusters);
+    return root.equals(other.root());
+  }
+
+  private static String entry(String name, NewCluster cluster) {
+    List<String> lines = new ArrayList<>(List.of("  " + quoted(name) + ":"));
     addSection(lines, "source", cluster.source().toSettings());
     addSection(lines, "repository", cluster.repository().toSettings());
     if (cluster.repository().keyset().isEmpty()) {
@@ -95,7 +113,7 @@ public record SettingsWriter(AgentSettings settings) {
     if (!notify.isEmpty()) {
       addSection(lines, ClusterSetting.NOTIFY.key(), notify);
     }
-    return HEADING + String.join("\n", lines) + "\n";
+    return String.join("\n", lines);
   }
 
   private static void addSection(List<String> lines, String name, Map<String, Object> settings) {

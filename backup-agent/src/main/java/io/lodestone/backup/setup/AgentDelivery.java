@@ -1,5 +1,6 @@
 package io.lodestone.backup.setup;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ClusterValues;
@@ -8,6 +9,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -17,6 +19,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kubeadm.StaticPod;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.systemd.InstalledAgent;
 import io.lodestone.restore.machine.systemd.SystemdService;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.DurableFiles;
@@ -40,8 +43,8 @@ import java.util.function.Function;
 
 /**
  * Sets up the agent of this machine on other machines. The settings and their secrets travel as
- * JSON on the standard input of a command such as ssh. It replaces no file, and may be repeated.
- * Stateless.
+ * JSON on the standard input of a command such as ssh. It only adds to what a machine has, and may
+ * be repeated. Stateless.
  */
 public final class AgentDelivery {
   private static final RemoteCalls<Receiver> PROTOCOL =
@@ -142,22 +145,26 @@ public final class AgentDelivery {
       unit.requireInstallable();
     }
     PrivateFiles.createDirectories(DurableFiles.parent(settings));
-    Path untried = settings.resolveSibling(settings.getFileName() + ".untried");
+    boolean wasRunning = InstalledAgent.runningWith(machine, settings).isPresent();
+    Path variables = unit.environmentFile();
+    Optional<String> variablesBefore = textOf(variables);
+    List<Path> absent =
+        besideOf(settings, bundle).keySet().stream().filter(Files::notExists).toList();
     try {
-      DurableFiles.replace(untried, bundle.settings(), BackupSetup.OWNER_ONLY);
-      String own = withOwnCertificates(untried, machine, installation);
-      DurableFiles.replace(untried, own, BackupSetup.OWNER_ONLY);
-      for (Map.Entry<String, String> file : bundle.beside().entrySet()) {
-        create(settings.resolveSibling(Path.of(file.getKey()).getFileName()), file.getValue());
+      write(machine, installation, bundle);
+    } catch (LodestoneException e) {
+      for (Path file : absent) {
+        Files.deleteIfExists(file);
       }
-      requireReachable(untried, variablesBeside(untried));
-      if (Files.notExists(settings)) {
-        create(settings, withPresentEndpoints(untried));
-      } else if (!differInEndpointsAtMost(settings, untried)) {
-        throw differs(settings);
+      if (variablesBefore.isPresent()) {
+        DurableFiles.replace(variables, variablesBefore.get(), BackupSetup.OWNER_ONLY);
       }
-    } finally {
-      Files.deleteIfExists(untried);
+      throw e;
+    }
+    if (wasRunning && !variablesBefore.equals(textOf(variables))) {
+      SystemdService.restartIfActive(machine, AgentUnit.UNIT);
+    } else if (wasRunning) {
+      InstalledAgent.find(machine).orElseThrow().reload();
     }
     if (installed) {
       new SystemdService(AgentUnit.UNIT, Optional.empty(), true).enableAndStart(machine);
@@ -166,20 +173,60 @@ public final class AgentDelivery {
     }
   }
 
-  private static boolean differInEndpointsAtMost(Path installed, Path offered) {
+  /** Existing settings and variables may only get further clusters and variables. */
+  private static void write(Machine machine, Optional<String> installation, Bundle bundle)
+      throws IOException, InterruptedException {
+    Path settings = machine.resolve(bundle.path());
+    try (SettingsEdit edit = SettingsEdit.of(settings, bundle.settings())) {
+      Path untried = edit.untried();
+      String own = withOwnCertificates(untried, machine, installation);
+      DurableFiles.replace(untried, own, BackupSetup.OWNER_ONLY);
+      for (Map.Entry<Path, String> file : besideOf(settings, bundle).entrySet()) {
+        if (file.getKey().endsWith(AgentUnit.ENVIRONMENT)
+            && textOf(file.getKey()).filter(file.getValue()::startsWith).isPresent()) {
+          DurableFiles.replace(file.getKey(), file.getValue(), BackupSetup.OWNER_ONLY);
+        }
+        create(file.getKey(), file.getValue());
+      }
+      requireReachable(untried, variablesBeside(untried));
+      if (Files.notExists(settings)) {
+        create(settings, withPresentEndpoints(untried));
+      } else if (!includesApartFromEndpoints(untried, settings)) {
+        throw differs(settings);
+      } else if (!includesApartFromEndpoints(settings, untried)) {
+        DurableFiles.replace(untried, withPresentEndpoints(untried), BackupSetup.OWNER_ONLY);
+        edit.replace();
+      }
+    }
+  }
+
+  private static Map<Path, String> besideOf(Path settings, Bundle bundle) {
+    Map<Path, String> files = new TreeMap<>();
+    bundle
+        .beside()
+        .forEach(
+            (name, text) -> files.put(settings.resolveSibling(Path.of(name).getFileName()), text));
+    return files;
+  }
+
+  private static Optional<String> textOf(Path file) throws IOException {
+    return Files.exists(file) ? Optional.of(TextFile.read(file)) : Optional.empty();
+  }
+
+  private static boolean includesApartFromEndpoints(Path settings, Path part) {
     try {
-      return withoutEndpoints(installed).equals(withoutEndpoints(offered));
+      return withoutEndpoints(settings).includes(withoutEndpoints(part));
     } catch (InvalidConfigException e) {
       return false; // The offered settings were read before, so the installed ones are others.
     }
   }
 
-  private static String withoutEndpoints(Path file) {
+  private static SettingsWriter withoutEndpoints(Path file) {
     SettingsWriter settings = SettingsWriter.of(file);
     for (String name : AgentSettings.read(file).names()) {
       settings = settings.withSource(name, source -> source.withEndpoints(List.of("any:1")));
     }
-    return settings.text();
+    return settings;
   }
 
   private static Map<String, String> variablesBeside(Path settings) {
@@ -271,6 +318,12 @@ public final class AgentDelivery {
     try (EtcdConnection connection =
         EtcdConnection.open(ClusterValues.source(cluster, variables))) {
       long unused = connection.revision();
+    } catch (UnavailableException e) {
+      throw new UnavailableException(
+          "cluster " + cluster.name() + ": " + e.getMessage(),
+          e.hint() + ". An agent must reach all clusters of its settings",
+          e.neverSent(),
+          e);
     }
   }
 

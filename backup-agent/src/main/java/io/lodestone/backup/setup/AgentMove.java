@@ -14,7 +14,6 @@ import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -284,22 +283,13 @@ public final class AgentMove {
       List<String> names,
       BiConsumer<AgentSettings.Cluster, Map<String, String>> check)
       throws IOException, InterruptedException {
-    Path file = agent.settings().toRealPath();
-    Path untried = file.resolveSibling(file.getFileName() + ".untried");
-    try {
-      DurableFiles.replace(untried, text, BackupSetup.OWNER_ONLY);
+    try (SettingsEdit edit = SettingsEdit.of(agent.settings(), text)) {
       for (String name : names) {
         check.accept(
-            AgentSettings.read(untried).cluster(Optional.of(name)), ServiceEnvironment.of(agent));
+            AgentSettings.read(edit.untried()).cluster(Optional.of(name)),
+            ServiceEnvironment.of(agent));
       }
-      // The agent may run as another user.
-      for (String attribute : List.of("posix:owner", "posix:group", "posix:permissions")) {
-        Files.setAttribute(untried, attribute, Files.getAttribute(file, attribute));
-      }
-      Files.move(untried, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.syncDirectory(DurableFiles.parent(file));
-    } finally {
-      Files.deleteIfExists(untried);
+      edit.replace();
     }
     agent.reload();
   }

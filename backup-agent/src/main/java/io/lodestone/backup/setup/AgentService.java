@@ -3,13 +3,18 @@ package io.lodestone.backup.setup;
 import com.google.common.base.Stopwatch;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.backup.config.SettingsWriter;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.systemd.InstalledAgent;
 import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.root.FileOwners;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -70,11 +75,56 @@ public record AgentService(AgentUnit unit) {
     boolean existed = Files.exists(unit.machine().resolve(AgentUnit.PATH));
     // An agent that was killed still counts as the writer, so only a new entry shows that it works.
     Instant since = existed ? Instant.now() : Instant.MIN;
-    if (existed && hasNewVariables) {
+    Optional<InstalledAgent> running = InstalledAgent.runningWith(unit.machine(), unit.settings());
+    if (running.isPresent()) {
+      refresh(running.get(), setup, hasNewVariables);
+    } else if (existed && hasNewVariables) {
       new SystemdService(AgentUnit.UNIT, Optional.empty(), true).stop(unit.machine());
     }
     unit.install();
     awaitWritingAfter(since, setup, START_TIMEOUT);
     steps.accept("started " + AgentUnit.UNIT + ", which now writes the backup");
+  }
+
+  /**
+   * Makes a running agent take up a cluster, and waits until it writes. Its unit stays as it is.
+   * May be repeated.
+   */
+  void reload(
+      InstalledAgent running,
+      BackupSetup.Result setup,
+      boolean hasNewVariables,
+      Consumer<String> steps)
+      throws IOException, InterruptedException {
+    Instant since = Instant.now();
+    refresh(running, setup, hasNewVariables);
+    awaitWritingAfter(since, setup, START_TIMEOUT);
+    steps.accept("reloaded " + AgentUnit.UNIT + ", which now writes the backup");
+  }
+
+  /**
+   * A reload does not interrupt the other clusters, but it changes neither variables nor
+   * capabilities.
+   */
+  private void refresh(InstalledAgent running, BackupSetup.Result setup, boolean hasNewVariables)
+      throws IOException, InterruptedException {
+    Optional<String> user = UnitFile.read(unit.machine(), AgentUnit.UNIT).flatMap(UnitFile::user);
+    if (user.isPresent()) {
+      giveSecretsTo(user.get(), setup.settings().name());
+    }
+    if (unit.allowObservation() || hasNewVariables) {
+      SystemdService.restartIfActive(unit.machine(), AgentUnit.UNIT);
+    } else {
+      running.reload();
+    }
+  }
+
+  private void giveSecretsTo(String user, String cluster) throws IOException {
+    String own = SettingsDraft.secretFile(unit.settings(), cluster, "").toString();
+    for (String path : SettingsWriter.of(unit.settings()).namedFiles(cluster)) {
+      if (path.startsWith(own)) {
+        FileOwners.setOwner(Path.of(path), user, Optional.empty());
+      }
+    }
   }
 }

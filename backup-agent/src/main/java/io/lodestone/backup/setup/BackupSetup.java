@@ -1,6 +1,5 @@
 package io.lodestone.backup.setup;
 
-import io.lodestone.repository.objects.ProbeObjects;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -16,6 +15,7 @@ import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.backup.notify.Receivers;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClientRemedy;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MemberLocator;
@@ -28,11 +28,16 @@ import io.lodestone.repository.objects.BucketReport;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.objects.ProbeObjects;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.restore.access.AgentVariables;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
 import io.lodestone.restore.drill.StockEtcd;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.remedy.RestoreRemedy;
+import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.settings.FilePaths;
@@ -66,8 +71,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It tries the cluster, the repository and the receivers of notifications, makes a key, takes
  * the first backup, and proves it by a drill. The settings appear only when all of that has worked,
- * so after a failure the same setup can run again. It never replaces settings or a key. Confined to
- * one thread, and used once.
+ * so after a failure the same setup can run again. It never replaces a cluster's settings or a key.
+ * Confined to one thread, and used once.
  */
 public final class BackupSetup {
   public static final String DEFAULT_KEEP =
@@ -88,6 +93,7 @@ public final class BackupSetup {
   private boolean encrypts = true;
   private boolean keepsFiles;
   private boolean forService;
+  private Optional<AgentSettings> existing = Optional.empty();
   private LongConsumer progress = rows -> {};
   private Optional<Path> etcdBinary = Optional.empty();
   private boolean searchesForEtcd = true;
@@ -157,6 +163,13 @@ public final class BackupSetup {
   public BackupSetup named(String chosen) {
     AgentConfigFile.requireName(chosen);
     name = chosen;
+    return this;
+  }
+
+  /** Adds the cluster to the existing settings, which must not have it yet. */
+  @CanIgnoreReturnValue
+  public BackupSetup addingToSettings() {
+    existing = Optional.of(AgentSettings.read(file));
     return this;
   }
 
@@ -249,8 +262,11 @@ public final class BackupSetup {
 
   /** Runs the setup. Every failure has a hint. */
   public Result run() throws IOException, InterruptedException {
-    requireNoSettings(file);
+    if (existing.isEmpty()) {
+      requireNoSettings(file);
+    }
     ClientOptions source = withAllMembers();
+    existing.ifPresent(settings -> requireAddable(settings, source));
     Optional<Path> etcd = etcdForDrills();
     PrivateFiles.createDirectories(DurableFiles.parent(file));
     Optional<String> keys = keysFor(prepareRepository());
@@ -267,10 +283,37 @@ public final class BackupSetup {
       copyKeyset(outside.get(), copy);
       return write(source, Optional.of(copy.toString()), etcd);
     } finally { // The keyset may have been the wrong one, and must not block the next attempt.
-      if (!existed && Files.notExists(file)) {
+      if (!existed && (Files.notExists(file) || !AgentSettings.read(file).names().contains(name))) {
         Files.deleteIfExists(copy);
       }
     }
+  }
+
+  /** Without its endpoints, a setup finds the main member, which is usually backed up already. */
+  private void requireAddable(AgentSettings settings, ClientOptions source) {
+    // An agent would refuse to reload settings with a mistake.
+    AgentConfig unused = new AgentConfigFile(file, variables()).read();
+    MemberUrls urls = new MemberUrls(source.endpoints());
+    for (AgentSettings.Cluster other : settings.clusters()) {
+      if (other.name().equals(name)) {
+        requireNoSettings(file);
+      }
+      if (urls.matches(other, variables())) {
+        throw new InvalidConfigException(
+                "the cluster at "
+                    + source.endpoints().get(0)
+                    + " is in "
+                    + file
+                    + " already, as "
+                    + other.name(),
+                "for a second repository, give that entry copy-to; otherwise name the cluster that you mean")
+            .remediedBy(ClientRemedy.NAME_ENDPOINTS, RecoveryRemedy.NAME_INSTALLATION);
+      }
+    }
+  }
+
+  private Map<String, String> variables() {
+    return AgentVariables.beside(file, System.getenv()).all();
   }
 
   private void copyKeyset(Path original, Path copy) throws IOException {
@@ -305,18 +348,21 @@ public final class BackupSetup {
             urls,
             command,
             etcd);
+    String text = existing.map(draft::addedTo).orElseGet(draft::toYaml);
     for (Map.Entry<Path, String> secret : draft.secrets().entrySet()) {
       DurableFiles.replace(secret.getKey(), secret.getValue() + "\n", OWNER_ONLY);
     }
-    Path untried = file.resolveSibling(file.getFileName() + ".untried");
-    try {
-      DurableFiles.replace(untried, draft.toYaml(), OWNER_ONLY);
-      AgentConfig config = new AgentConfigFile(untried, System.getenv()).read();
-      Result result = prove(config, keys);
-      DurableFiles.publish(untried, file);
+    try (SettingsEdit edit = SettingsEdit.of(file, text)) {
+      Result result = prove(new AgentConfigFile(edit.untried(), variables()).read(), keys);
+      if (existing.isEmpty()) {
+        edit.create();
+      } else if (AgentSettings.read(file).equals(existing.get())
+          && TextFile.read(edit.untried()).equals(text)) {
+        edit.replace();
+      } else {
+        throw new LodestoneException(file + " was changed during the setup", "run this again");
+      }
       return result;
-    } finally {
-      Files.deleteIfExists(untried);
     }
   }
 
@@ -324,8 +370,9 @@ public final class BackupSetup {
   public static void requireNoSettings(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidConfigException(
-          file + " already contains settings",
-          "to finish an earlier setup, repeat its whole command; otherwise add another cluster to that file, or use a different file");
+              file + " already contains settings",
+              "to finish an earlier setup, repeat its whole command; to add a cluster, give it a name that the file does not have")
+          .remediedBy(RestoreRemedy.NAME_CLUSTER);
     }
   }
 
@@ -469,7 +516,15 @@ public final class BackupSetup {
 
   private Result prove(AgentConfig config, Optional<String> keys)
       throws IOException, InterruptedException {
-    ClusterSettings settings = config.clusters().get(0);
+    ClusterSettings settings =
+        config.clusters().stream()
+            .filter(one -> one.name().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new LodestoneException(
+                        "the keyset cannot be opened now",
+                        "check its key service, and run this again"));
     testNotifications(settings, config.agentId());
     try (EtcdConnection connection = EtcdConnection.open(settings.source());
         ObjectStore store = settings.repository().open()) {

@@ -23,6 +23,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartHook;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.systemd.InstalledAgent;
 import io.lodestone.restore.settings.AgentSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +123,8 @@ public record MachineSetup(
 
   /**
    * Returns the operation that takes the first backup, writes the settings, and sets the machines
-   * up. It replaces no settings and no key, and encrypts unless {@code backup} says otherwise.
+   * up. It replaces no cluster's settings and no key, and encrypts unless {@code backup} says
+   * otherwise.
    *
    * @param service whether to start the agent here
    */
@@ -160,13 +162,13 @@ public record MachineSetup(
       throws IOException, InterruptedException {
     Optional<StartHook> hook = check(backup.cluster(), service);
     Map<String, String> variables = Map.of();
-    if (service || autoRepair) {
+    if (needsLogin(service)) {
       AgentLogin login = new AgentLogin(settings, environment, steps);
       login.findForNewSettings(backup.repository()).ifPresent(backup::withCredentials);
       login.findForKeyset(backup.keyset());
       variables = login.variables();
     }
-    if (service) {
+    if (service || hasRunningAgent()) {
       backup.forService();
     }
     BackupSetup.Result result = backup.named(cluster).reportingTo(steps).run();
@@ -176,7 +178,7 @@ public record MachineSetup(
   private Done finish(Optional<BackupSetup> wanted, boolean service, OtherHosts others)
       throws IOException, InterruptedException {
     Map<String, String> variables = Map.of();
-    if (service || autoRepair) {
+    if (needsLogin(service)) {
       AgentLogin login = new AgentLogin(settings, environment, steps);
       AgentSettings.Cluster named = AgentSettings.read(settings).cluster(Optional.of(cluster));
       if (AccessResolver.ofService(agentVariables())
@@ -194,6 +196,15 @@ public record MachineSetup(
     }
     return setUpMachines(
         result, check(result.settings().source(), service), service, variables, others);
+  }
+
+  /** Whether the agent's unit runs with these settings. A setup then makes it reload them. */
+  public boolean hasRunningAgent() throws IOException, InterruptedException {
+    return InstalledAgent.runningWith(machine, settings).isPresent();
+  }
+
+  private boolean needsLogin(boolean service) throws IOException, InterruptedException {
+    return service || autoRepair || hasRunningAgent();
   }
 
   /** Whether the existing settings were written for a service on this machine. */
@@ -219,12 +230,15 @@ public record MachineSetup(
       OtherHosts others)
       throws IOException, InterruptedException {
     try {
-      boolean hasNewVariables = (service || autoRepair) && saveVariables(login, result.keyset());
+      boolean hasNewVariables = needsLogin(service) && saveVariables(login, result.keyset());
       if (hook.isPresent()) {
         record(result.settings().source());
       }
+      Optional<InstalledAgent> running = InstalledAgent.runningWith(machine, settings);
       if (service) {
         new AgentService(agent()).start(result, hasNewVariables, steps);
+      } else if (running.isPresent()) {
+        new AgentService(agent()).reload(running.get(), result, hasNewVariables, steps);
       }
       List<Shortfall> undone = hook.isPresent() ? install(hook.get()) : List.of();
       hook.ifPresent(this::reportInstalled);

@@ -1,6 +1,7 @@
 package io.lodestone.backup.setup;
 
 import com.google.common.collect.Maps;
+import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.backup.config.SettingsWriter;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
@@ -9,14 +10,20 @@ import io.lodestone.client.Credentials;
 import io.lodestone.repository.RepositoryReference;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.restore.machine.os.NamedPaths;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.settings.AgentSettings;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.SecretSource;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * New settings of an agent for one cluster, with the files of their secrets. Immutable.
@@ -64,18 +71,58 @@ record SettingsDraft(
   }
 
   String toYaml() {
-    List<Path> own = new ArrayList<>(List.of(file, file.resolveSibling(AgentUnit.ENVIRONMENT)));
-    own.addAll(secrets().keySet());
-    return SettingsWriter.draft(
-        name,
-        new SettingsWriter.NewCluster(
-            sourceAccess(),
-            repositoryReference(),
-            keepsFiles ? Optional.of(keepsAgent ? own : List.of()) : Optional.empty(),
-            keep,
-            etcdBinary,
-            Maps.toMap(urls.keySet(), this::saved),
-            command));
+    return SettingsWriter.draft(name, entry(keepsAgent ? agentFiles(List.of()) : List.of()));
+  }
+
+  /**
+   * Returns the text of existing settings with this cluster. An agent comes back on a bare machine
+   * only with the secrets of all its clusters, so each backup that keeps the settings keeps those
+   * too. If a user has left the settings out of a backup, the new one leaves them out as well.
+   */
+  String addedTo(AgentSettings existing) {
+    List<Path> ofOthers =
+        NamedPaths.inText(existing.text()).stream().map(named -> Path.of(named.path())).toList();
+    Optional<Path> taken = ofOthers.stream().filter(secrets()::containsKey).findFirst();
+    if (taken.isPresent()) {
+      throw new InvalidConfigException(
+          "another cluster in " + file + " uses " + taken.get(),
+          "choose another name for this one");
+    }
+    SettingsWriter settings = new SettingsWriter(existing);
+    boolean keepsSettings = keepsAgent;
+    for (AgentSettings.Cluster other : existing.clusters()) {
+      Set<String> kept = new LinkedHashSet<>(ClusterValues.keptFiles(other));
+      if (!kept.contains(file.toString())) {
+        keepsSettings &=
+            kept.isEmpty() && other.keyset().filter(keys -> keys.startsWith("env:")).isEmpty();
+      } else if (kept.addAll(secrets().keySet().stream().map(Path::toString).toList())) {
+        settings = settings.withKeptFiles(other.name(), List.copyOf(kept));
+      }
+    }
+    return settings
+        .withCluster(name, entry(keepsSettings ? agentFiles(ofOthers) : List.of()))
+        .text();
+  }
+
+  private List<Path> agentFiles(List<Path> ofOtherClusters) {
+    return Stream.of(
+            Stream.of(file, file.resolveSibling(AgentUnit.ENVIRONMENT)),
+            ofOtherClusters.stream().filter(path -> path.startsWith(DurableFiles.parent(file))),
+            secrets().keySet().stream())
+        .flatMap(paths -> paths)
+        .distinct()
+        .toList();
+  }
+
+  private SettingsWriter.NewCluster entry(List<Path> agentFiles) {
+    return new SettingsWriter.NewCluster(
+        sourceAccess(),
+        repositoryReference(),
+        Optional.of(agentFiles).filter(any -> keepsFiles),
+        keep,
+        etcdBinary,
+        Maps.toMap(urls.keySet(), this::saved),
+        command);
   }
 
   private ClusterAccess sourceAccess() {

@@ -74,6 +74,25 @@ final class AgentDeliveryTest {
   }
 
   @Test
+  void addsClusterButNoSecretsOfUnreachableOne() throws Exception {
+    String one = settings(" [%s]".formatted(first()));
+    String second = "  small:\n    source: {endpoints: [%s]}\n    repository: " + folder + "\n";
+    deliver(one);
+    String before = Files.readString(machine.resolve(SETTINGS));
+
+    assertThatThrownBy(
+            () -> deliver(one + second.formatted(dead), Map.of("small.password", "secret")))
+        .hasMessageStartingWith("cluster small: ");
+    assertThat(machine.resolve(SETTINGS)).hasContent(before);
+    assertThat(machine.list("/etc/lodestone")).containsExactly("agent.yaml");
+
+    deliver(one + second.formatted(first()), Map.of("small.password", "secret"));
+    assertThat(AgentSettings.read(machine.resolve(SETTINGS)).names())
+        .containsExactly("shop", "small");
+    assertThatThrownBy(() -> deliver(one)).hasMessageContaining("already exists");
+  }
+
+  @Test
   void updatesListWithOneEndpointOnEachLine() throws Exception {
     deliver(settings("\n        - %s # gone\n        - '%s'".formatted(dead, first())));
 
@@ -120,8 +139,12 @@ final class AgentDeliveryTest {
   }
 
   private void deliver(String settings) throws Exception {
+    deliver(settings, Map.of());
+  }
+
+  private void deliver(String settings, Map<String, String> beside) throws Exception {
     AgentDelivery.receive(
-        machine, Optional.empty(), new AgentDelivery.Bundle(SETTINGS, settings, Map.of()));
+        machine, Optional.empty(), new AgentDelivery.Bundle(SETTINGS, settings, beside));
   }
 
   private List<Endpoint> delivered() {

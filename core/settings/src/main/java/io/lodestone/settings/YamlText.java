@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Dump;
@@ -57,9 +58,55 @@ public final class YamlText {
     if (expected.equals(before)) {
       return text;
     }
+    return edited(text, root -> edit(text, root, path, value), expected);
+  }
+
+  /**
+   * Adds settings at the end of a group of the top level, and keeps the other text as {@link #set}
+   * does.
+   *
+   * @param block YAML without indentation, whose comments are kept too
+   */
+  public static String append(String text, String group, String block) {
+    Map<String, Object> expected = group(PARSER.valuesOf(text));
+    Map<String, Object> extended = group(expected.get(group));
+    extended.putAll(group(PARSER.valuesOf(block)));
+    expected.put(group, extended);
+    return edited(
+        text,
+        root -> member(root, group).flatMap(field -> appendTo(text, field.getValueNode(), block)),
+        expected);
+  }
+
+  private static Optional<String> appendTo(String text, Node node, String block) {
+    if (!(node instanceof MappingNode group) || group.getFlowStyle() != FlowStyle.BLOCK) {
+      return Optional.empty();
+    }
+    int column = group.getValue().get(0).getKeyNode().getStartMark().orElseThrow().getColumn();
+    String lineEnd = text.contains("\r\n") ? "\r\n" : "\n";
+    String whole = text.endsWith("\n") ? text : text + lineEnd;
+    int nextLine = whole.indexOf('\n', end(text, group) - 1) + 1;
+    return Optional.of(
+        new StringBuilder(whole)
+            .insert(nextLine, block.indent(column).replace("\n", lineEnd))
+            .toString());
+  }
+
+  private static Optional<NodeTuple> member(Node node, String name) {
+    return node instanceof MappingNode group
+        ? group.getValue().stream()
+            .filter(
+                field ->
+                    field.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name))
+            .findFirst()
+        : Optional.empty();
+  }
+
+  private static String edited(
+      String text, Function<Node, Optional<String>> edit, Map<String, Object> expected) {
     return PARSER
         .compose(text)
-        .flatMap(root -> edit(text, root, path, value))
+        .flatMap(edit)
         .filter(edited -> hasValues(edited, expected))
         .orElseGet(() -> of(expected));
   }
@@ -85,16 +132,15 @@ public final class YamlText {
     if (!(node instanceof MappingNode group) || group.getValue().isEmpty()) {
       return Optional.empty();
     }
-    for (NodeTuple field : group.getValue()) {
-      if (field.getKeyNode() instanceof ScalarNode name && name.getValue().equals(path.get(0))) {
-        return path.size() > 1
-            ? edit(text, field.getValueNode(), path.subList(1, path.size()), value)
-            : Optional.of(
-                text.substring(0, end(text, name))
-                    + ": "
-                    + value
-                    + text.substring(end(text, field.getValueNode())));
-      }
+    Optional<NodeTuple> field = member(group, path.get(0));
+    if (field.isPresent()) {
+      return path.size() > 1
+          ? edit(text, field.get().getValueNode(), path.subList(1, path.size()), value)
+          : Optional.of(
+              text.substring(0, end(text, field.get().getKeyNode()))
+                  + ": "
+                  + value
+                  + text.substring(end(text, field.get().getValueNode())));
     }
     Mark first = group.getValue().get(0).getKeyNode().getStartMark().orElseThrow();
     String added = String.join(": {", path) + ": " + value + "}".repeat(path.size() - 1);
@@ -108,8 +154,11 @@ public final class YamlText {
             .toString());
   }
 
-  /** The parser's end of a block list lies behind the comments that follow it. */
+  /** The parser's end of a block lies behind the comments that follow it. */
   private static int end(String text, Node node) {
+    if (node instanceof MappingNode group && group.getFlowStyle() == FlowStyle.BLOCK) {
+      return end(text, group.getValue().get(group.getValue().size() - 1).getValueNode());
+    }
     return node instanceof SequenceNode list && list.getFlowStyle() == FlowStyle.BLOCK
         ? end(text, list.getValue().get(list.getValue().size() - 1))
         : text.offsetByCodePoints(0, node.getEndMark().orElseThrow().getIndex());

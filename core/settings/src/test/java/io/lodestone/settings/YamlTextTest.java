@@ -37,4 +37,24 @@ final class YamlTextTest {
           .isEqualTo(Map.of("a", Map.of("b", List.of("x")), "c", Map.of("b", "y")));
     }
   }
+
+  @Test
+  void appendsToGroupAndKeepsComments() {
+    assertThat(append("a:\n    b:\n    - 1 # one\n\n# next\nz: 1\n"))
+        .isEqualTo("a:\n    b:\n    - 1 # one\n    c: # new\n      d: 2\n\n# next\nz: 1\n");
+    assertThat(append("# 😀\r\na:\r\n  b: {x: 1}"))
+        .isEqualTo("# 😀\r\na:\r\n  b: {x: 1}\r\n  c: # new\r\n    d: 2\r\n");
+  }
+
+  @Test
+  void appendsToGroupOfAnyStyle() {
+    for (String text : List.of("a: {b: y}", "{\"a\": {\"b\": \"y\"}}", "a:\n  b: |-\n    y\n")) {
+      assertThat(new YamlFile(Path.of("test")).valuesOf(append(text)))
+          .isEqualTo(Map.of("a", Map.of("b", "y", "c", Map.of("d", "2"))));
+    }
+  }
+
+  private static String append(String text) {
+    return YamlText.append(text, "a", "c: # new\n  d: 2");
+  }
 }

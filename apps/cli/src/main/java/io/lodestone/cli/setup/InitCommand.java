@@ -89,7 +89,8 @@ public final class InitCommand implements Callable<Ending> {
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "the cluster's name in the settings; default: default")
+      description =
+          "the cluster's name in the settings; a new name adds it to existing ones; default: default")
   private String name = "default";
 
   @Option(
@@ -185,6 +186,7 @@ public final class InitCommand implements Callable<Ending> {
       description = "with --statefulset, print the resources without changing anything")
   private boolean dryRun;
 
+  private boolean hasAgent;
   private Optional<ProgressDisplay> bar = Optional.empty();
 
   @Mixin private final RemoteProgramOptions remote = new RemoteProgramOptions();
@@ -212,13 +214,15 @@ public final class InitCommand implements Callable<Ending> {
     }
     service |= !hosts.isEmpty();
 
-    if (autoRepair
-        && Files.exists(file)
-        && !command.commandLine().getParseResult().hasMatchedOption("--cluster")) {
+    boolean isNamed = command.commandLine().getParseResult().hasMatchedOption("--cluster");
+    if (autoRepair && Files.exists(file) && !isNamed) {
       List<String> names = AgentSettings.read(file).names();
       name = names.size() == 1 ? names.get(0) : name;
     }
-    if ((!hosts.isEmpty() || (autoRepair && !service)) && hasSettingsForRepository(file)) {
+    boolean adds =
+        isNamed && Files.isRegularFile(file) && !AgentSettings.read(file).names().contains(name);
+    boolean extending = !hosts.isEmpty() || (autoRepair && !service);
+    if (extending && !(adds && repository.isPresent()) && hasSettingsForRepository(file)) {
       say("using " + file + " as it is; options that describe the backup are ignored");
       MachineSetup machines = machines(file, location);
       // That repeats the first command, which may have ended before it started the agent here.
@@ -242,15 +246,26 @@ public final class InitCommand implements Callable<Ending> {
             && hasSettingsForRepository(file);
     if (isRepeated) {
       say(file + " exists already, so this only does what is left");
+    } else if (adds) {
+      say(
+          "adding "
+              + name
+              + " to "
+              + file
+              + "; with several clusters, other commands need --cluster");
     } else {
       BackupSetup.requireNoSettings(file);
     }
+    hasAgent = machines(file, location).hasRunningAgent();
     if (!yes && ProgressDisplay.isShown()) {
       ask();
     }
     MachineSetup machines = machines(file, location);
     try {
       BackupSetup setup = describe(machines, location);
+      if (adds) {
+        setup.addingToSettings();
+      }
       return Runner.of(command)
           .run(
               isRepeated
@@ -364,7 +379,7 @@ public final class InitCommand implements Callable<Ending> {
       slack = url.filter(one -> one.startsWith("https://hooks.slack.com/"));
       webhook = url.filter(one -> slack.isEmpty());
     }
-    if (!service) {
+    if (!service && !hasAgent) {
       service =
           answer(in, "Install the agent as a service? [y/N] ")
               .filter(word -> word.matches("(?i)y(es)?"))
@@ -459,6 +474,7 @@ public final class InitCommand implements Callable<Ending> {
       throws IOException {
     BackupSetup.Result result = outcome.result().backup().orElseThrow();
     Path file = machines.settings();
+    boolean isServed = service || hasAgent;
     output.print(
         new Report()
             .fact("settings", file)
@@ -468,7 +484,7 @@ public final class InitCommand implements Callable<Ending> {
             .fact("keep", result.settings().keep().orElseThrow().text())
             .detail("lineage", result.lineage())
             .fact("provedRevision", result.provedRevision())
-            .fact("service", service)
+            .fact("service", isServed)
             .shortfalls(outcome.shortfalls()));
     if (result.settings().files().isEmpty()) {
       say(
@@ -484,13 +500,17 @@ public final class InitCommand implements Callable<Ending> {
       say("other commands find these settings with " + SettingsLocation.VARIABLE + "=" + file);
     }
     RepositorySettings stored = result.settings().repository();
-    if (!service && ObjectStores.isRemote(stored.address()) && stored.credentials().isEmpty()) {
+    if (!isServed && ObjectStores.isRemote(stored.address()) && stored.credentials().isEmpty()) {
       say(
           "the agent needs its own credentials: a role, or variables in "
               + file.resolveSibling("agent.env"));
     }
-    if (!service) {
-      say("backups continue only while the agent runs: lodestone backup agent");
+    if (!isServed) {
+      say(
+          "backups continue only while the agent runs: lodestone backup agent"
+              + (AgentSettings.read(file).names().size() > 1
+                  ? ". Send one that runs already SIGHUP"
+                  : ""));
     }
     machines.remindOfKeyset(result);
   }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.api.ShellWords;
 import io.lodestone.e2e.lab.SystemdMachine;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.S3Server;
@@ -82,6 +83,41 @@ final class InitCommandTest {
       await("the agent backs the recovered cluster up")
           .atMost(SystemdMachine.TIMEOUT)
           .until(() -> isBackedUpAfter(machine, recovered));
+    }
+  }
+
+  @Test
+  void addsClusterToRunningAgentAndKeepsFirstOneReady() throws Exception {
+    try (SystemdMachine machine = new SystemdMachine(folder.resolve("host"), "host");
+        EtcdCluster small =
+            EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("small"))
+                .rootPassword("s3cret")
+                .start()) {
+      String unused = installEtcd(machine);
+      machine.boot();
+      String init =
+          "JAVA_OPTS=-Dlodestone.launcher=/usr/local/bin/lodestone lodestone init --etcd-binary none ";
+      machine.run("systemctl start etcd && " + init + "/var/lib/first --service");
+      String agent = machine.run("systemctl show -P MainPID lodestone-agent");
+
+      String said =
+          machine.run(
+              init
+                  + "/var/lib/second --cluster small --user root:s3cret --endpoints "
+                  + small.endpoints().get(0)
+                  + " 2>&1");
+
+      assertThat(said).contains("created a key", "reloaded lodestone-agent");
+      assertThat(machine.run("systemctl show -P MainPID lodestone-agent")).isEqualTo(agent);
+      await()
+          .atMost(SystemdMachine.TIMEOUT)
+          .until(
+              () ->
+                  machine
+                      .run("lodestone backup files --cluster default")
+                      .contains("small.password"));
+      assertThat(machine.run("lodestone status"))
+          .contains("recovery: ready", "small: can be restored");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lodestone.restore.machine.systemd;
 
 import com.google.common.io.Resources;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberDescription;
@@ -89,9 +90,12 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
   }
 
   /**
+   * Lets the agent read a wrapped etcd's variables if it must, and returns whether that is new.
    * Repeats the sandbox's capabilities, since this one would be the only one without the sandbox.
    */
-  private void allowObservation() throws IOException, InterruptedException {
+  @CanIgnoreReturnValue
+  public boolean allowObservation() throws IOException, InterruptedException {
+    boolean existed = machine.find(OBSERVATION).isPresent();
     if (needsObservation()) {
 
       writeReadable(
@@ -104,7 +108,9 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
                       "\n",
                       "# A wrapper starts etcd, so the agent reads etcd's variables from /proc.\n[Service]\n",
                       "\nCapabilityBoundingSet=CAP_SYS_PTRACE\n")));
+      return !existed;
     }
+    return false;
   }
 
   /**

@@ -36,6 +36,14 @@ public record InstalledAgent(Machine machine, Path settings, Map<String, String>
         .map(Path::normalize);
   }
 
+  /** Empty unless the unit runs now, with these settings. */
+  public static Optional<InstalledAgent> runningWith(Machine machine, Path settings)
+      throws IOException, InterruptedException {
+    Optional<InstalledAgent> agent =
+        find(machine).filter(one -> one.settings().equals(settings.normalize()));
+    return agent.isPresent() && agent.get().service().wanted() ? agent : Optional.empty();
+  }
+
   /** Returns whether the agent runs, or starts with the machine. */
   public boolean isInUse() throws IOException, InterruptedException {
     return service().wanted() || new Systemctl(machine).isEnabled(AgentUnit.UNIT);
