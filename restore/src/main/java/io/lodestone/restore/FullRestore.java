@@ -117,6 +117,12 @@ public final class FullRestore {
     return with(copy -> copy.rootPasswordHash = Optional.of(Bcrypt.DEFAULT.hash(password, salt)));
   }
 
+  /** The same for a password that bcrypt has hashed. */
+  @Internal
+  public FullRestore withRootPasswordHash(String hash) {
+    return with(copy -> copy.rootPasswordHash = Optional.of(ByteString.copyFromUtf8(hash)));
+  }
+
   /** Checks the target, and returns {@link Restore#plan}. Writes nothing to the target. */
   public RestorePreview plan() throws IOException, InterruptedException {
     check();

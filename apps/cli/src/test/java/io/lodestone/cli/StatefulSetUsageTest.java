@@ -27,7 +27,6 @@ final class StatefulSetUsageTest {
         "status --statefulset a/b --cluster c | --cluster cannot be used",
         "recover --statefulset a/b --undo | --undo cannot be used",
         "recover --statefulset a/b --keyset keyset.json | --keyset needs a repository",
-        "recover --repository /mnt/backups --reset-root-password | needs --statefulset",
         "restore keys /a --statefulset a/b --from-snapshot-file a.db | --from-snapshot-file cannot be used",
         "restore keys /a --repository /mnt/backups --accept lost-keys | --accept needs --statefulset",
         "restore keys --statefulset a/b | no keys are selected"

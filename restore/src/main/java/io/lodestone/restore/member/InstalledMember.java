@@ -4,6 +4,7 @@ import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.replay.AppliedRevision;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.DataDirectories;
+import io.lodestone.restore.FullRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.Installation;
@@ -134,10 +135,11 @@ final class InstalledMember implements LocalMember {
   @Override
   public void write(DataPlace staged, RecoveryPlan plan, String member, PointData data)
       throws IOException, InterruptedException {
-    source(plan, data)
-        .into(target(staged, plan, member))
-        .withBumpFrom(plan.point().revision(), plan.newRevision())
-        .run();
+    FullRestore restore =
+        source(plan, data)
+            .into(target(staged, plan, member))
+            .withBumpFrom(plan.point().revision(), plan.newRevision());
+    plan.rootPasswordHash().map(restore::withRootPasswordHash).orElse(restore).run();
   }
 
   private static Restore source(RecoveryPlan plan, PointData data) {

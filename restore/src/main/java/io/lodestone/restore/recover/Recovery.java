@@ -167,6 +167,17 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
     return this;
   }
 
+  /**
+   * Gives the user root the password of {@link #withLogin}, in place of a forgotten one.
+   * Authentication stays on, and other users keep their passwords. All members must be recovered in
+   * this run.
+   */
+  @CanIgnoreReturnValue
+  public Recovery resettingRootPassword() {
+    options.resetsRootPassword = true;
+    return this;
+  }
+
   /** Also replaces the files that differ from the kept ones. {@link #undo} brings them back. */
   @CanIgnoreReturnValue
   public Recovery replacingFiles() {

@@ -68,7 +68,8 @@ final class RecoveryJob {
                           options.askedAs,
                           options.members,
                           options.replacesRunning,
-                          options.dropsLeasedKeys)));
+                          options.dropsLeasedKeys,
+                          options.newRootPassword())));
     }
     return planned.get();
   }

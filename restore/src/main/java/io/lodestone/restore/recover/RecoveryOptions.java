@@ -1,12 +1,14 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.Consent;
+import io.lodestone.client.ClientRemedy;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.member.SystemEnvironment;
+import io.lodestone.settings.InvalidConfigException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +30,7 @@ final class RecoveryOptions {
   Duration quorumTimeout = Duration.ofMinutes(30);
   boolean replacesRunning;
   boolean dropsLeasedKeys;
+  boolean resetsRootPassword;
   boolean replacesFiles;
   Consent consent = Consent.NONE;
   HostMap map = HostMap.NONE;
@@ -43,6 +46,20 @@ final class RecoveryOptions {
 
   Environment environment() {
     return standIn.orElseGet(() -> new SystemEnvironment(storeFormat));
+  }
+
+  /** Fails with a hint if root is to get a new password, and the login has none. */
+  Optional<String> newRootPassword() {
+    if (!resetsRootPassword) {
+      return Optional.empty();
+    }
+    if (!login.user().equals(Optional.of("root")) || login.password().isEmpty()) {
+      throw new InvalidConfigException(
+              "root's new password is missing",
+              "name the user root, and give the password that it is to get")
+          .remediedBy(ClientRemedy.LOGIN);
+    }
+    return Optional.of(login.password());
   }
 
   HostOptions hostOptions() {

@@ -1,7 +1,9 @@
 package io.lodestone.restore.recover;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.Internal;
+import io.lodestone.auth.Bcrypt;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -19,6 +21,8 @@ import java.util.Optional;
  * @param raiseRaftIndex true if the members start at a high Raft index; absent in the plans of
  *     earlier releases, which may have written some members already
  * @param undoes the recovery that this one takes back, by restoring the data from before it
+ * @param rootPasswordHash replaces root's password. Such a plan is for all members at once, and so
+ *     is never stored in a repository
  */
 public record RecoveryPlan(
     Instant madeAt,
@@ -28,7 +32,8 @@ public record RecoveryPlan(
     List<MemberSpec> members,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropLeasedKeys,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> raiseRaftIndex,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryPlan> undoes) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryPlan> undoes,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> rootPasswordHash) {
   /** Each plan starts above those before it, whatever the clocks say. */
   static final Comparator<RecoveryPlan> IN_ORDER =
       Comparator.comparing(RecoveryPlan::newRevision).thenComparing(RecoveryPlan::madeAt);
@@ -54,6 +59,7 @@ public record RecoveryPlan(
         members,
         dropLeasedKeys,
         raiseRaftIndex,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -76,6 +82,12 @@ public record RecoveryPlan(
 
   public boolean dropsLeasedKeys() {
     return dropLeasedKeys.orElse(false);
+  }
+
+  boolean givesRoot(String password) {
+    return rootPasswordHash
+        .filter(hash -> Bcrypt.DEFAULT.matches(password, ByteString.copyFromUtf8(hash)))
+        .isPresent();
   }
 
   @Internal

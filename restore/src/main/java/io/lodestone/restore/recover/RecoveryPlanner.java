@@ -4,6 +4,7 @@ import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
+import io.lodestone.auth.Bcrypt;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.V2Note;
@@ -55,7 +56,18 @@ public final class RecoveryPlanner {
       String askedAs,
       Optional<List<MemberSpec>> members,
       boolean replacesRunning,
-      boolean dropsLeasedKeys) {}
+      boolean dropsLeasedKeys,
+      Optional<String> newRootPassword) {
+    boolean lacksPasswordIn(RecoveryPlan plan) {
+      return newRootPassword.isPresent() && !plan.givesRoot(newRootPassword.get());
+    }
+
+    /** Leaves out the password. */
+    @Override
+    public String toString() {
+      return "recovery to " + target;
+    }
+  }
 
   /**
    * A plan with all that its run needs.
@@ -115,7 +127,10 @@ public final class RecoveryPlanner {
 
   /** Fails if the old cluster still has a quorum, unless the request replaces it. */
   Planned plan(Request request) throws IOException, InterruptedException {
-    Optional<Chosen> existing = earlier.find(request.askedAs());
+    Optional<Chosen> existing =
+        earlier
+            .find(request.askedAs())
+            .filter(one -> one.origin() != Origin.FINISHED || !request.lacksPasswordIn(one.plan()));
     if (existing.isPresent()) {
       if (existing.get().origin() == Origin.JOINED) {
         catchUp.skip();
@@ -157,6 +172,12 @@ public final class RecoveryPlanner {
       throw new LodestoneException(
               "the recovery that began at " + plan.madeAt() + " keeps leased keys",
               "to drop them, take it back on every machine first")
+          .remediedBy(RecoveryRemedy.UNDO);
+    }
+    if (request.lacksPasswordIn(plan)) {
+      throw new LodestoneException(
+              "the recovery that began at " + plan.madeAt() + " does not give root this password",
+              "finish it as it began, or take it back on every machine; then reset the password")
           .remediedBy(RecoveryRemedy.UNDO);
     }
     if (request.members().filter(named -> !named.equals(plan.members())).isPresent()) {
@@ -259,7 +280,8 @@ public final class RecoveryPlanner {
             members,
             drops ? Optional.of(true) : Optional.empty(),
             Optional.of(true),
-            surveyor.undoes());
+            surveyor.undoes(),
+            rootPasswordHash(request, point, wholeCluster));
     Optional<RecoveryPlan> kept =
         unstarted.filter(plan -> wholeCluster && canStandFor(plan, fresh));
     RecoveryOverview overview =
@@ -303,6 +325,26 @@ public final class RecoveryPlanner {
         guard,
         lostWrites,
         foreseen(surveys));
+  }
+
+  /** Machines that are recovered one by one could agree on a hash only through the repository. */
+  private Optional<String> rootPasswordHash(
+      Request request, RecoveryPlan.Point point, boolean wholeCluster)
+      throws IOException, InterruptedException {
+    if (request.newRootPassword().isEmpty()) {
+      return Optional.empty();
+    }
+    if (!wholeCluster) {
+      throw new InvalidConfigException(
+              "root's password can be reset only on all members at once", "name all their machines")
+          .remediedBy(RecoveryRemedy.NAME_HOSTS);
+    }
+    if (!source.requiresLogin(point, hosts.environment())) {
+      throw new InvalidConfigException(
+          "authentication is off at this point, so root's password need not be reset",
+          "recover without a reset, and then change the password");
+    }
+    return request.newRootPassword().map(password -> Bcrypt.DEFAULT.hash(password).toStringUtf8());
   }
 
   /**
@@ -356,6 +398,7 @@ public final class RecoveryPlanner {
             .map(Complete::revision)
             .equals(fresh.point().endOfLostRevisions().map(Complete::revision))
         && earlier.point().endsAllLeases() == fresh.point().endsAllLeases()
+        && earlier.rootPasswordHash().equals(fresh.rootPasswordHash())
         && earlier.members().equals(fresh.members())
         && earlier.dropsLeasedKeys() == fresh.dropsLeasedKeys()
         && earlier.newRevision() >= fresh.newRevision();

@@ -156,7 +156,7 @@ final class SurvivorRecoverySource extends RecoverySource {
             "the member on "
                 + host.name()
                 + " has a quorum, so there is nothing to recover from its data",
-            "specify a backup to restore");
+            "specify a backup to restore; or, to reset a forgotten password, stop etcd on all machines first");
       }
       host.steps()
           .inspect(before)

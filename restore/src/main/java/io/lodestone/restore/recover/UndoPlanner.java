@@ -322,6 +322,7 @@ final class UndoPlanner {
   }
 
   private static RecoveryPlanner.Request request(Optional<List<MemberSpec>> members) {
-    return new RecoveryPlanner.Request(RecoveryTarget.NEWEST, "undo", members, true, false);
+    return new RecoveryPlanner.Request(
+        RecoveryTarget.NEWEST, "undo", members, true, false, Optional.empty());
   }
 }

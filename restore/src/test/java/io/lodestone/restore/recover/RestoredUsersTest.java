@@ -34,6 +34,7 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -141,6 +142,63 @@ final class RestoredUsersTest {
     }
 
     assertThat(asRoot("get", "key")).contains("late");
+  }
+
+  @Test
+  @Tag("ci")
+  void resetsForgottenRootPasswordWithoutBackup() throws Exception {
+    host.systemctl("stop");
+    rootPassword = "new";
+
+    try (Recovery recovery = resetting(RecoverySource.survivor())) {
+      assertThat(recovery.run().get(0).proof().flatMap(HashProof::hash)).isPresent();
+    }
+
+    assertThat(asRoot("get", "key")).contains("late");
+    assertThatThrownBy(() -> host.etcdctl("get", "key")).hasMessageContaining("user name is empty");
+    assertThatThrownBy(() -> host.etcdctl("--user=root:second", "get", "key"))
+        .hasMessageContaining("authentication failed");
+    assertThatThrownBy(() -> host.etcdctl("--user=app:fresh", "get", "key"))
+        .hasMessageContaining("permission denied");
+  }
+
+  @Test
+  void resetsRootPasswordRightAfterSameRecoveryButOnlyOnce() throws Exception {
+    try (Recovery recovery = recoveryToEarlyPoint()) {
+      recovery.run();
+    }
+    rootPassword = "new";
+
+    for (RecoveryOverview.Origin origin :
+        List.of(RecoveryOverview.Origin.NEW, RecoveryOverview.Origin.FINISHED)) {
+      try (Recovery recovery = recoveryToEarlyPoint().resettingRootPassword()) {
+        assertThat(recovery.plan().origin()).isEqualTo(origin);
+        recovery.run();
+      }
+    }
+
+    assertThat(asRoot("get", "key")).contains("early");
+  }
+
+  @Test
+  void refusesResetWithoutLoginOrForSomeMembers() throws Exception {
+    host.systemctl("stop");
+    try (Recovery recovery = resetting(RecoverySource.survivor()).withLogin(MemberLogin.NONE)) {
+      assertThatThrownBy(recovery::plan).hasMessageContaining("new password is missing");
+    }
+    String members = "m1=" + host.peer + ",m2=http://127.0.0.1:" + FreePorts.take();
+    try (Recovery recovery =
+        resetting(RecoverySource.survivor()).withMembers(InitialCluster.parse(members).members())) {
+      assertThatThrownBy(recovery::plan).hasMessageContaining("all members at once");
+    }
+  }
+
+  private Recovery resetting(RecoverySource source) {
+    return Recovery.from(source)
+        .on(host.machine)
+        .withLogin(
+            new MemberLogin(Optional.of("root"), rootPassword, Optional.empty(), Optional.empty()))
+        .resettingRootPassword();
   }
 
   @Test

@@ -123,10 +123,11 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
           "with --rejoin, the client URL of a running member; default: the members that this machine and the backup know")
   private List<String> via = List.of();
 
-  @UsedBy({RecoverMode.STATEFUL_SET})
+  @UsedBy({RecoverMode.RECOVER, RecoverMode.STATEFUL_SET})
   @Option(
       names = "--reset-root-password",
-      description = "with --statefulset, give root the release's password in place of the backup's")
+      description =
+          "give root a new password: that of --user root and --password-file, or with --statefulset the release's")
   private boolean resetRootPassword;
 
   @UsedBy({RecoverMode.SERVE})
@@ -242,6 +243,9 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
             Recovery.from(
                 worksWithoutSettings() ? source.openIfReadable(display) : source.open())) {
       source.keyset().file().ifPresent(recovery::withAgentKeyset);
+      if (resetRootPassword) {
+        recovery.resettingRootPassword();
+      }
       machines
           .applyTo(recovery, command, display::warning)
           .withStoreFormat(DataDirectorySink::new)

@@ -69,6 +69,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
             + "whatever was written after "
             + time(point.knownUntil()));
     users.forEach(text -> line("users", text));
+    if (plan.rootPasswordHash().isPresent()) {
+      line("reset", "root gets the password that you gave, in place of any other");
+    }
     if (plan.dropsLeasedKeys()) {
       line("left out", "all leases and their keys");
     } else if (plan.point().endsAllLeases()) {

@@ -23,7 +23,7 @@ final class RecoverUsageTest {
         "--rehearse --dry-run | --dry-run cannot be used with --rehearse",
         "--dry-run --via a | --via needs --rejoin",
         "--dry-run --apiserver-binary a | --apiserver-binary needs --rehearse",
-        "--dry-run --reset-root-password | --reset-root-password needs --statefulset",
+        "--undo --reset-root-password | --reset-root-password cannot be used with --undo",
         "--statefulset a/b --ssh a | --ssh cannot be used with --statefulset"
       })
   void refusesOptionOfAnotherMode(String options, String message) {
