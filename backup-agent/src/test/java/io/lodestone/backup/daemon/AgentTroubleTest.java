@@ -60,7 +60,7 @@ class AgentTroubleTest {
   private static String cluster(EtcdCluster cluster, String repository) {
     return "{source: {endpoints: "
         + cluster.endpoints()
-        + "}, seal-interval: 100ms, repository: "
+        + "}, seal-interval: 100ms, accept: [lost-encryption], repository: "
         + repository
         + "}";
   }
@@ -235,7 +235,7 @@ class AgentTroubleTest {
       String settings =
           String.format(
               Locale.ROOT,
-              "  prod: {source: {endpoints: %s, user: root, password-file: %s}, repository: %s}",
+              "  prod: {source: {endpoints: %s, user: root, password-file: %s}, accept: [lost-encryption], repository: %s}",
               source.endpoints(),
               password,
               s3(server, server.bucket(), "expired"));
