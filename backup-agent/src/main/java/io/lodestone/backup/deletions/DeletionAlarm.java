@@ -14,16 +14,13 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.DeclineTracker;
-import io.lodestone.repository.deletions.Deletion;
-import io.lodestone.repository.deletions.DeletionFinder;
-import io.lodestone.repository.deletions.DeletionFinder.Start;
+import io.lodestone.repository.deletions.DeletionHistory;
+import io.lodestone.repository.deletions.DeletionHistory.Alarm;
 import io.lodestone.repository.deletions.DeletionJudge;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.deletions.MassDeletion;
-import io.lodestone.repository.deletions.ObservedTimes;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Notices a mass deletion in the changes that a backup captures, marks the revision before it, and
@@ -51,8 +49,6 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
   private final Repository repository;
   private final Notifier notifier;
   private final Clock clock;
-  private final Path spool;
-  private final ObservedTimes times = new ObservedTimes();
   private final DeclineTracker tracker;
   private final DeletionJudge judge;
   private final ScheduledExecutorService thread;
@@ -86,8 +82,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     this.repository = repository;
     this.notifier = notifier;
     this.clock = clock;
-    this.spool = Path.of(System.getProperty("java.io.tmpdir"));
-    this.tracker = new DeclineTracker(policy.rule(), times);
+    this.tracker = new DeclineTracker(policy.rule());
     this.judge =
         new DeletionJudge(
             new ClusterKeyFacts(
@@ -100,9 +95,6 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
 
   @Override
   public void writing(Lineage written, long revision) {
-    if (!lineage.equals(Optional.of(written))) {
-      times.clear();
-    }
     lineage = Optional.of(written);
     durable = revision;
     tracker.clear();
@@ -113,7 +105,6 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
   public void diverged(Lineage next) {
     lineage = Optional.of(next);
     durable = 0;
-    times.clear();
     tracker.clear();
   }
 
@@ -124,7 +115,6 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
 
   @Override
   public void complete(long revision) {
-    times.add(revision, clock.instant());
     tracker.complete(revision);
   }
 
@@ -175,9 +165,9 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
   private Optional<Found> report(Found found) {
     boolean mayBeStored =
         found.deletion().revision() <= durable || !lineage.equals(Optional.of(found.lineage()));
-    Optional<Start> start = mayBeStored ? findStart(found) : Optional.empty();
+    Optional<Alarm> start = mayBeStored ? findStart(found) : Optional.empty();
     if (start.isPresent()) {
-      tell(found, mark(found, start.get().widest()), start);
+      tell(found, mark(found, start.get()), start);
       return Optional.empty();
     }
     if (found.at().plus(DeclineTracker.PAUSE).isAfter(clock.instant())) {
@@ -188,14 +178,11 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
         .filter(later -> !mayBeStored);
   }
 
-  private Optional<Start> findStart(Found found) {
+  private Optional<Alarm> findStart(Found found) {
     try {
-      return DeletionFinder.withoutReadAhead(repository, found.lineage(), spool)
-          .startOf(found.deletion(), policy.rule());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      return DeletionHistory.locate(repository, found.lineage(), found.deletion(), policy.rule());
     } catch (IOException | RuntimeException e) {
-      LOG.atWarn()
+      LOG.atLevel(thread.isShutdown() ? Level.DEBUG : Level.WARN)
           .addKeyValue("cluster", name)
           .addKeyValue("reason", FailureText.reason(e))
           .log("cannot find where a deletion began");
@@ -203,7 +190,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     return Optional.empty();
   }
 
-  private void tell(Found found, String point, Optional<Start> start) {
+  private void tell(Found found, String point, Optional<Alarm> start) {
     if (found.told()) {
       return;
     }
@@ -219,8 +206,8 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     notifier.notice(Notice.MASS_DELETION, text, Optional.of(command));
   }
 
-  private String mark(Found found, Deletion start) {
-    long revision = start.before();
+  private String mark(Found found, Alarm start) {
+    long revision = start.widest().before();
     Instant until = found.at().plus(policy.keep()).truncatedTo(ChronoUnit.SECONDS);
     try {
       repository.markUntil(found.lineage(), revision, until, clock);

@@ -19,7 +19,6 @@ import io.lodestone.repository.deletions.DeclineTracker;
 import io.lodestone.repository.deletions.DeletionJudge;
 import io.lodestone.repository.deletions.DeletionRule;
 import io.lodestone.repository.deletions.MassDeletion;
-import io.lodestone.repository.deletions.ObservedTimes;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -50,8 +49,7 @@ final class MassDeletionsTest {
 
   @TempDir Path folder;
 
-  private final ObservedTimes times = new ObservedTimes();
-  private final DeclineTracker tracker = new DeclineTracker(DeletionRule.DEFAULT, times);
+  private final DeclineTracker tracker = new DeclineTracker(DeletionRule.DEFAULT);
   private final Map<String, Long> createRevisions = new HashMap<>();
   private final Map<String, Long> versions = new HashMap<>();
   private final List<MassDeletion> found = new ArrayList<>();
@@ -122,7 +120,7 @@ final class MassDeletionsTest {
     put(0, numbered("/openshift.io/routes/shop/r", 2));
     put(0, numbered("/kubernetes.io/pods/shop/p", 200));
     delete(present("/kubernetes.io/pods/"));
-    pass(Duration.ofSeconds(1));
+    pass(Duration.ofDays(2));
     assertThat(found).isEmpty();
 
     put(0, List.of("/kubernetes.io/namespaces/shop")); // the mark of its deletion
@@ -227,7 +225,7 @@ final class MassDeletionsTest {
     assertThat(found).isEmpty();
 
     pass(Duration.ofSeconds(10));
-    assertThat(found).singleElement().returns(marked, MassDeletion::firstRemoval);
+    assertThat(found).singleElement().returns(marked, MassDeletion::revision);
 
     pass(Duration.ofHours(1));
     delete(present("/registry/"));
@@ -370,7 +368,6 @@ final class MassDeletionsTest {
 
   private void pass(Duration time) {
     now = now.plus(time);
-    times.add(revision, now);
     DeletionJudge judge =
         new DeletionJudge(new ClusterKeyFacts(cluster, KeyRange.all()), DeletionRule.DEFAULT);
     judge.examine(tracker, now).ifPresent(found::add);

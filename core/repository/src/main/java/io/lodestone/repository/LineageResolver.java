@@ -13,7 +13,6 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.owner.OwnedLineages;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -217,14 +216,8 @@ public final class LineageResolver {
   private RecoveryMoment beforeLast(RecoveryTarget.Incident incident) throws IOException {
     MomentFinder finder = new MomentFinder(repository, origins, current());
     boolean isLoss = incident == RecoveryTarget.Incident.LOSS;
-    List<RecoveryMoment> found;
-    try {
-      found = isLoss ? finder.losses() : finder.lastMassDeletion(warnings).stream().toList();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the log was read");
-    }
-
+    List<RecoveryMoment> found =
+        isLoss ? finder.losses() : finder.lastMassDeletion(warnings).stream().toList();
     if (found.isEmpty()) {
       throw new LodestoneException(
           "the backup has no " + (isLoss ? incident : RecoveryTarget.Incident.MASS_DELETION),

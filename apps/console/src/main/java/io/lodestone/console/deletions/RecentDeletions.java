@@ -24,11 +24,7 @@ public final class RecentDeletions implements AutoCloseable {
   private final BackgroundSearch<DeletionIncident> mass =
       new BackgroundSearch<>(
           "console-mass-deletions",
-          (cluster, lineage, newest) ->
-              new DeletionHistory(cluster.repository(), lineage)
-                  .find(newest - MOST_REVISIONS).stream()
-                      .map(DeletionHistory.Found::incident)
-                      .toList());
+          (cluster, lineage, newest) -> new DeletionHistory(cluster.repository(), lineage).list());
 
   /** The mass deletions of a whole cluster, the oldest first. */
   public record MassDeletions(List<DeletionIncident> found, boolean complete) {}

@@ -1,31 +1,34 @@
 package io.lodestone.repository.deletions;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.protobuf.ByteString;
 import io.lodestone.repository.deletions.Timeline.Event;
 import io.lodestone.repository.deletions.Timeline.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Decides which deletions of a {@link Timeline} belong together. Confined to one thread.
+ * Decides which deletions of a {@link Timeline} belong together. Used once.
  *
- * <p>A burst lasts while the keys of a track become fewer. It ends after {@link #PAUSE} without a
+ * <p>A burst lasts while the keys of a group become fewer. It ends after {@link #PAUSE} without a
  * new low, after {@link #PAUSE_WITH_WRITES} if keys were written meanwhile, and when enough keys
- * were created. The {@link Grouping} may end it sooner. Within a burst, the deletion starts where
- * most of the deleted keys were intact:
+ * were created. It also ends when as many of the keys that go next were written as it has taken:
  *
  * <pre>{@code
- * delete a, update b, delete b, delete c      starts before b; a was deleted on purpose
- * delete a, delete b, update c, delete c      starts before a; c comes back with its update
+ * delete a, update b, delete b, delete c      two bursts; a was deleted on purpose
+ * delete a, delete b, update c, delete c      one burst; c comes back with its update
  * }</pre>
  */
 final class Bursts {
   static final Duration PAUSE = Duration.ofSeconds(30);
-  static final Duration PAUSE_WITH_WRITES = Duration.ofSeconds(10);
+  private static final Duration PAUSE_WITH_WRITES = Duration.ofSeconds(10);
 
   /** So many creations in a row show that normal work has resumed. */
   private static final long MOST_CREATIONS = DeletionRule.DEFAULT.atLeast();
@@ -36,208 +39,185 @@ final class Bursts {
   /** A tool rarely waits this long between two deletions. */
   private static final Duration HESITATION = Duration.ofSeconds(5);
 
+  /** Bounds the open bursts, the newest ones, the largest of the older ones, and routine keys. */
+  private static final int MOST_KEPT = 10_000;
+
   private final Timeline timeline;
+  private final DeletionScope scope;
   private final Grouping grouping;
 
-  /** The tracks and revisions in which a namespace or CRD is marked. */
-  private final Set<List<Long>> ownerMarks = new HashSet<>();
+  /** The namespaces and CRDs whose deletion began in each revision. */
+  private final SetMultimap<Long, ByteString> ownerMarks = HashMultimap.create();
+
+  /** The least recently used first. */
+  private final Map<KeyGroup, Open> open = new LinkedHashMap<>(16, 0.75f, true);
 
   private final List<Burst> found = new ArrayList<>();
-  private Optional<Open> open = Optional.empty();
 
-  /**
-   * The deletions of a track that begin in revisions {@code [first, last]}.
-   *
-   * @param lowest the revision that left the fewest keys; later deletions may be routine
-   */
-  record Burst(long track, long first, long last, long lowest, long deletions) {}
-
-  /** How readily deletions count as one. */
+  /** Which deletions can count as one. The mark of a namespace or CRD begins a new one. */
   enum Grouping {
     /** All in the revisions that an undo names, even those of pods and of keys with a lease. */
     NAMED,
-    /**
-     * For a person's choice. Like {@link #INCIDENTS}, and a hesitation ends a step of several keys.
-     */
-    STEPS,
-    /** The mark of a namespace or CRD begins a deletion of its own. */
+    /** Any of the scope. */
     INCIDENTS,
-    /** For a whole cluster, which loses every write after the start. */
+    /** The same, for a person's choice: a hesitation ends a step of several keys. */
+    STEPS,
+    /** Steps within one namespace, one type, or one top-level folder of other keys. */
+    STEPS_BY_GROUP,
+    /** Those of each {@link KeyGroup}, so that a key is in several. No mark ends that of all. */
     CLUSTER
   }
 
   private static final class Open {
-    final long track;
-    final long first;
-    long last;
-    long lowest;
-    long deletions;
+    final Burst burst;
+
+    /** Keys that came and went after the low point. They count only if the burst goes on. */
+    final List<Event> routine = new ArrayList<>();
+
+    LogTime active;
     long missing;
     long mostMissing;
-    long active;
+    long unwritten;
     long creations;
     long step;
     boolean written;
 
-    Open(Event first) {
-      this.track = first.track();
-      this.first = first.revision();
+    Open(Burst burst) {
+      this.burst = burst;
+      this.active = burst.start;
     }
   }
 
-  private Bursts(Timeline timeline, Grouping grouping) {
+  Bursts(Timeline timeline, DeletionScope scope, Grouping grouping) {
     this.timeline = timeline;
+    this.scope = scope;
     this.grouping = grouping;
   }
 
-  /** Returns the bursts from a revision on, by track, the oldest first. */
-  static List<Burst> of(Timeline timeline, ObjectStorage storage, Grouping grouping, long from)
-      throws IOException {
-    Bursts bursts = new Bursts(timeline, grouping);
-    timeline.visitAll(
+  /** Returns the bursts that begin in a revision or later, the oldest first. */
+  List<Burst> from(long revision) throws IOException {
+    timeline.visitDeletions(
+        revision,
+        Timeline.END,
         event -> {
-          if (event.kind() == Kind.BEGIN && storage.isOwner(event.key())) {
-            bursts.ownerMarks.add(List.of(event.track(), event.revision()));
+          if (scope.storage().isOwner(event.key())) {
+            ownerMarks.put(event.revision(), event.key());
           }
         });
-    timeline.visitAll(
-        event -> {
-          if (event.revision() >= from) {
-            bursts.take(event);
-          }
-        });
-    bursts.close();
-    return bursts.found;
+    timeline.visit(revision, Timeline.END, this::take);
+    open.values().forEach(one -> found.add(one.burst));
+    found.sort(Comparator.comparingLong(burst -> burst.first));
+    return found;
   }
 
   private void take(Event event) throws IOException {
-    if (open.isPresent() && endsBefore(open.get(), event)) {
-      close();
+    for (KeyGroup group : groupsOf(event)) {
+      Open current = open.get(group);
+      if (event.kind() == Kind.BEGIN && (current == null || endsBefore(current, event))) {
+        close(group);
+        current =
+            new Open(new Burst(scope, group, event.revision(), timeline.timeOf(event.revision())));
+        open.put(group, current);
+      }
+      if (current != null) {
+        add(current, event);
+      }
     }
-    if (open.isEmpty() && event.kind() == Kind.BEGIN) {
-      open = Optional.of(new Open(event));
+    while (open.size() > MOST_KEPT) {
+      close(open.keySet().iterator().next());
     }
-    open.ifPresent(burst -> add(burst, event));
   }
 
-  private boolean endsBefore(Open burst, Event event) throws IOException {
-    if (burst.track != event.track() || burst.missing <= 0 || burst.creations >= MOST_CREATIONS) {
-      return true;
-    }
-    if (event.kind() != Kind.BEGIN || event.revision() == burst.last) {
+  private List<KeyGroup> groupsOf(Event event) {
+    return switch (grouping) {
+      case NAMED, INCIDENTS, STEPS -> List.of(KeyGroup.ALL);
+      case CLUSTER -> scope.storage().groups(event.key());
+      case STEPS_BY_GROUP -> {
+        long began = event.kind() == Kind.END ? event.other() : event.revision();
+        yield List.of(scope.storage().listedUnder(event.key(), ownerMarks.get(began)));
+      }
+    };
+  }
+
+  private boolean endsBefore(Open current, Event deletion) throws IOException {
+    Burst burst = current.burst;
+    if (deletion.revision() == burst.last) {
       return false;
     }
-    if (grouping != Grouping.CLUSTER
-        && ownerMarks.contains(List.of(burst.track, event.revision()))
-        && !ownerMarks.contains(List.of(burst.track, burst.first))) {
+    if (Math.min(current.missing, current.unwritten) <= 0
+        || current.creations >= MOST_CREATIONS
+        || current.routine.size() >= MOST_KEPT) {
       return true;
     }
-    Duration pause = timeline.timeOf(event.revision()).since(timeline.timeOf(burst.active));
+    if (ownerMarks.containsKey(deletion.revision())
+        && !ownerMarks.containsKey(burst.first)
+        && !(grouping == Grouping.CLUSTER && burst.group.equals(KeyGroup.ALL))) {
+      return true;
+    }
+    Duration pause = timeline.timeOf(deletion.revision()).since(current.active);
     if (pause.compareTo(HESITATION) >= 0) {
-      if (grouping == Grouping.STEPS && burst.step >= STEP_KEYS) {
+      boolean isInSteps = grouping == Grouping.STEPS || grouping == Grouping.STEPS_BY_GROUP;
+      if (isInSteps && current.step >= STEP_KEYS) {
         return true;
       }
-      burst.step = 0;
+      current.step = 0;
     }
-    return pause.compareTo(burst.written ? PAUSE_WITH_WRITES : PAUSE) >= 0;
+    return pause.compareTo(current.written ? PAUSE_WITH_WRITES : PAUSE) >= 0;
   }
 
-  private static void add(Open burst, Event event) {
+  private void add(Open current, Event event) throws IOException {
+    Burst burst = current.burst;
     switch (event.kind()) {
-      case BEGIN -> {
-        burst.last = event.revision();
-        burst.deletions++;
-        burst.step++;
-        burst.creations = 0;
-        if (++burst.missing > burst.mostMissing) {
-          burst.mostMissing = burst.missing;
-          burst.lowest = event.revision();
-          resume(burst, event);
-        }
-      }
+      case BEGIN -> deleted(current, event);
       case END -> {
         if (event.other() >= burst.first) {
-          resume(burst, event); // The next step may have waited for this object's finalizers.
+          resume(current, event); // The next step may have waited for this object's finalizers.
         }
       }
+      case LAST_WRITE -> {
+        Duration left = timeline.timeOf(event.other()).since(timeline.timeOf(event.revision()));
+        current.unwritten -= left.compareTo(PAUSE) < 0 ? 1 : 0;
+      }
       case CREATION -> {
-        burst.missing--;
-        burst.creations++;
-        burst.written = true;
+        burst.fallen -= event.revision() == burst.last ? 1 : 0;
+        current.missing -= current.missing > 0 ? 1 : 0;
+        current.creations++;
+        current.written = true;
       }
-      case UPDATE, STATUS -> burst.written = true;
-      case LAST_WRITE -> {}
+      case UPDATE -> current.written = true;
     }
   }
 
-  private static void resume(Open burst, Event event) {
-    burst.active = event.revision();
-    burst.written = false;
-  }
-
-  private void close() {
-    open.map(one -> new Burst(one.track, one.first, one.last, one.lowest, one.deletions))
-        .ifPresent(found::add);
-    open = Optional.empty();
-  }
-
-  /**
-   * Splits a burst where the most keys were intact; among equal places, at the latest. Returns the
-   * deletion from there on, and then what came before it, if anything did.
-   */
-  static List<Burst> split(Burst burst, Timeline timeline, Grouping grouping) throws IOException {
-    StartSearch search = new StartSearch(burst, grouping);
-    timeline.visit(burst.track, burst.first, burst.lowest, search);
-    Burst later =
-        new Burst(
-            burst.track, search.start, burst.last, burst.lowest, burst.deletions - search.earlier);
-    return search.earlier == 0
-        ? List.of(later)
-        : List.of(
-            later,
-            new Burst(
-                burst.track, burst.first, search.earlierLast, search.earlierLast, search.earlier));
-  }
-
-  private static final class StartSearch implements Timeline.EventVisitor {
-    private final Burst burst;
-    private final Grouping grouping;
-    private long intact;
-    private long mostIntact;
-    private long seen;
-    private long lastSeen;
-
-    long start;
-    long earlier;
-    long earlierLast;
-
-    StartSearch(Burst burst, Grouping grouping) {
-      this.burst = burst;
-      this.grouping = grouping;
-      this.start = burst.first;
+  private void deleted(Open current, Event event) throws IOException {
+    current.step++;
+    current.unwritten++;
+    current.creations = 0;
+    if (++current.missing > current.mostMissing) {
+      current.mostMissing = current.missing;
+      current.burst.fallen = current.missing;
+      resume(current, event);
+    } else if (event.created() >= current.burst.first) {
+      current.routine.add(event);
+      return;
     }
+    LogTime time = timeline.timeOf(event.revision());
+    current.routine.forEach(earlier -> current.burst.add(earlier, time));
+    current.routine.clear();
+    current.burst.add(event, time);
+  }
 
-    @Override
-    public void event(Event event) {
-      if (event.kind() != Kind.BEGIN) {
-        intact += isLostWrite(event) ? 1 : 0;
-        return;
-      }
-      if (event.revision() > lastSeen && intact >= mostIntact) {
-        mostIntact = intact;
-        start = event.revision();
-        earlier = seen;
-        earlierLast = lastSeen;
-      }
-      intact -= event.isLastUpTo(burst.last) ? 1 : 0;
-      seen++;
-      lastSeen = event.revision();
-    }
+  private void resume(Open current, Event event) throws IOException {
+    current.active = timeline.timeOf(event.revision());
+    current.written = false;
+  }
 
-    private boolean isLostWrite(Event event) {
-      return grouping != Grouping.CLUSTER
-          ? event.kind() == Kind.LAST_WRITE && event.other() <= burst.last
-          : event.kind() != Kind.LAST_WRITE && event.kind() != Kind.END;
+  private void close(KeyGroup group) {
+    Optional.ofNullable(open.remove(group)).ifPresent(one -> found.add(one.burst));
+    if (found.size() >= 3 * MOST_KEPT) {
+      found.sort(Comparator.comparingLong(burst -> burst.first));
+      List<Burst> older = found.subList(0, 2 * MOST_KEPT);
+      older.sort(Comparator.comparing(Burst::hasOwner).thenComparingLong(burst -> burst.keys));
+      older.subList(0, MOST_KEPT).clear();
     }
   }
 }

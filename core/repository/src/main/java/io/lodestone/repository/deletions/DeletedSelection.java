@@ -27,8 +27,4 @@ public record DeletedSelection(
         List.of(),
         choice);
   }
-
-  List<DeletionScope> all() {
-    return Stream.concat(deleted.stream(), present.stream()).toList();
-  }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.deletions;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
@@ -18,7 +19,6 @@ import java.util.Optional;
  * @param capturedLate whether the agent was away, so that it may have begun long before {@code at}
  * @param keys how many were deleted, without those that Kubernetes replaces by itself
  * @param first the first few of them, as people read them
- * @param sample the same keys, as they are stored
  * @param prefix what all of them begin with; the key if it is only one
  * @param objects the namespace, or else the type, if all are Kubernetes objects of one
  * @param withOwner whether that namespace, or the CRD of that type, was deleted too
@@ -32,7 +32,6 @@ public record Deletion(
     boolean capturedLate,
     long keys,
     List<String> first,
-    List<ByteString> sample,
     ByteString prefix,
     Optional<KeyGroup> objects,
     boolean withOwner,
@@ -40,7 +39,6 @@ public record Deletion(
 
   public Deletion {
     first = List.copyOf(first);
-    sample = List.copyOf(sample);
     doubts = List.copyOf(doubts);
   }
 
@@ -71,11 +69,11 @@ public record Deletion(
 
   /** The longest beginning of all its keys that ends with a slash. */
   public ByteString folder() {
-    int length = prefix.size();
-    while (length > 0 && prefix.byteAt(length - 1) != '/') {
-      length--;
-    }
-    return prefix.substring(0, length);
+    return folderOf(prefix);
+  }
+
+  static ByteString folderOf(ByteString key) {
+    return key.substring(0, Bytes.lastIndexOf(key.toByteArray(), (byte) '/') + 1);
   }
 
   /** Says when it began, as in "at 2026-11-01T12:00:00Z (3 minutes ago)". */

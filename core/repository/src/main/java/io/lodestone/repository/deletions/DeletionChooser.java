@@ -1,8 +1,11 @@
 package io.lodestone.repository.deletions;
 
+import static io.lodestone.repository.deletions.DeletionWindow.NEARBY;
+
+import com.google.common.collect.Lists;
+import io.lodestone.repository.RecoveryTarget.Incident;
 import io.lodestone.repository.Undo;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
-import io.lodestone.repository.deletions.DeletionChoice.Phrase;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,15 +21,16 @@ final class DeletionChooser {
   private static final int MOST_LISTED = 8;
 
   private final DeletionWindow window;
-  private final DeletionWindow.Cursor cursor;
-  private final Phrase phrase;
 
-  /** The deletions that were read so far, the latest first. */
-  private final List<DeletionSummary> seen = new ArrayList<>();
+  /** Empty if the person has named no point. */
+  private final Optional<Incident> phrase;
 
-  DeletionChooser(DeletionWindow window, Phrase phrase) throws IOException {
+  /** The window's deletions, the latest first. */
+  private final List<Burst> seen;
+
+  DeletionChooser(DeletionWindow window, Optional<Incident> phrase) throws IOException {
     this.window = window;
-    this.cursor = window.backwards(window.bursts());
+    this.seen = Lists.reverse(window.burstsFrom(0));
     this.phrase = phrase;
   }
 
@@ -38,41 +42,37 @@ final class DeletionChooser {
   Optional<Deletion> choose(boolean isWhole) throws IOException {
     int chosen = -1;
     boolean isSettled = false;
-    for (int i = 0; !isSettled && has(i); i++) {
-      DeletionSummary deletion = seen.get(i);
-      if (chosen >= 0 && deletion.wasUndoneBefore(seen.get(chosen).burst().first())) {
+    for (int i = 0; !isSettled && i < seen.size(); i++) {
+      Burst deletion = seen.get(i);
+      if (chosen >= 0 && !isLarge(deletion) && deletion.keys <= 2 * seen.get(chosen).keys) {
+        continue;
+      }
+      if (chosen >= 0 && deletion.wasUndoneBefore(seen.get(chosen).first)) {
         isSettled = true;
-      } else if ((chosen < 0 || isLarge(deletion) || deletion.keys() > 2 * seen.get(chosen).keys())
-          && window.isWanted(deletion)) {
+      } else if (window.isWanted(deletion)) {
         chosen = i;
-        isSettled = phrase != Phrase.LAST_LARGE || isLarge(deletion);
+        isSettled = !phrase.equals(Optional.of(Incident.MASS_DELETION)) || isLarge(deletion);
       }
     }
-    return chosen >= 0 && (isWhole || (isSettled && window.isFarFromStart(seen.get(chosen))))
+    return chosen >= 0
+            && (isWhole || (isSettled && window.writer.hasLeadUpTo(seen.get(chosen), NEARBY)))
         ? Optional.of(withoutRivals(chosen))
         : Optional.empty();
   }
 
-  private boolean has(int index) throws IOException {
-    if (index == seen.size()) {
-      cursor.previous().ifPresent(seen::add);
-    }
-    return index < seen.size();
-  }
-
-  private static boolean isLarge(DeletionSummary deletion) {
-    return deletion.keys() >= LARGE || deletion.hasHead();
+  private static boolean isLarge(Burst deletion) {
+    return deletion.keys >= LARGE || deletion.hasHead;
   }
 
   private Deletion withoutRivals(int index) throws IOException {
-    DeletionSummary chosen = seen.get(index);
-    List<DeletionSummary> rivals = new ArrayList<>();
+    Burst chosen = seen.get(index);
+    List<Burst> rivals = new ArrayList<>();
     List<String> notes = new ArrayList<>();
-    DeletionSummary earliest = chosen;
-    boolean looksFar = phrase == Phrase.NONE && !chosen.hasHead();
-    for (int i = 0; has(i); i++) {
-      DeletionSummary other = seen.get(i);
-      boolean isNear = i <= index || window.isNear(other, earliest);
+    Burst earliest = chosen;
+    boolean looksFar = phrase.isEmpty() && !chosen.hasHead;
+    for (int i = 0; i < seen.size(); i++) {
+      Burst other = seen.get(i);
+      boolean isNear = i <= index || earliest.start.since(other.end).compareTo(NEARBY) < 0;
       if (!isNear && (!looksFar || rivals.size() >= MOST_LISTED)) {
         break;
       }
@@ -85,22 +85,27 @@ final class DeletionChooser {
           earliest = isNear && i > index ? other : earliest;
         }
       } else if (isNear && (i == 0 || i == index + 1) && window.isWanted(other)) {
-        notes.add(leftOut(window.describe(other), i < index ? "later" : "shortly before"));
+        notes.add(leftOut(other.describe(window.log), i < index ? "later" : "shortly before"));
       }
     }
     if (!rivals.isEmpty()) {
       throw ambiguous(chosen, rivals, earliest);
     }
-    return window.describe(chosen, notes);
+    Deletion deletion = chosen.describe(window.log, notes.toArray(String[]::new));
+    if (window.mayBeginInDamage(chosen)) {
+      throw new AmbiguousDeletionException(
+          DeletionWindow.BEGINS_IN_DAMAGE, List.of(deletion.toCandidate(", after the damage")));
+    }
+    return deletion;
   }
 
-  private boolean isRival(DeletionSummary other, DeletionSummary chosen, boolean isNear) {
-    if (phrase == Phrase.NONE && chosen.missing() == 0) {
+  private boolean isRival(Burst other, Burst chosen, boolean isNear) {
+    if (phrase.isEmpty() && chosen.missing() == 0) {
       return true; // The chosen one alone would bring nothing back.
     }
     return isNear
-        ? other.missing() >= Bursts.STEP_KEYS || 3 * other.missing() >= chosen.keys()
-        : 2 * other.missing() >= chosen.keys();
+        ? other.missing() >= Bursts.STEP_KEYS || 3 * other.missing() >= chosen.keys
+        : 2 * other.missing() >= chosen.keys;
   }
 
   private static String leftOut(Deletion other, String when) {
@@ -109,21 +114,19 @@ final class DeletionChooser {
   }
 
   /** Lists each deletion, and then those that are close in time as one. */
-  private AmbiguousDeletionException ambiguous(
-      DeletionSummary chosen, List<DeletionSummary> rivals, DeletionSummary earliest)
-      throws IOException {
-    List<DeletionSummary> listed =
-        new ArrayList<>(rivals.subList(0, Math.min(rivals.size(), MOST_LISTED)));
+  private AmbiguousDeletionException ambiguous(Burst chosen, List<Burst> rivals, Burst earliest) {
+    List<Burst> listed = new ArrayList<>(rivals.subList(0, Math.min(rivals.size(), MOST_LISTED)));
     listed.add(chosen);
-    listed.sort(Comparator.comparingLong(DeletionSummary::last).reversed());
+    listed.sort(Comparator.comparingLong((Burst one) -> one.last).reversed());
     List<Candidate> candidates = new ArrayList<>();
-    for (DeletionSummary one : listed) {
-      candidates.add(window.describe(one).toCandidate(one.missing() == 0 ? ", back already" : ""));
+    for (Burst one : listed) {
+      candidates.add(
+          one.describe(window.log).toCandidate(one.missing() == 0 ? ", back already" : ""));
     }
     if (earliest != listed.get(0)) {
-      Undo all = Undo.ofDeletions(earliest.burst().first(), listed.get(0).last());
+      Undo all = Undo.ofDeletions(earliest.first, listed.get(0).last);
       String text =
-          "all that was deleted from revision " + all.first() + " to " + listed.get(0).last();
+          "all that was deleted from revision " + all.first() + " to " + listed.get(0).last;
       candidates.add(new Candidate(candidates.get(0).lineage(), all.toString(), text));
     }
     return new AmbiguousDeletionException(

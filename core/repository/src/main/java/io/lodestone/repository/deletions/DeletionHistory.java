@@ -1,300 +1,253 @@
 package io.lodestone.repository.deletions;
 
-import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
+import static io.lodestone.repository.deletions.DeletionWindow.NEARBY;
+
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
-import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
-import io.lodestone.repository.deletions.DeletionFinder.Start;
-import io.lodestone.repository.deletions.DeletionWindow.Backup;
+import io.lodestone.repository.deletions.Bursts.Grouping;
+import io.lodestone.repository.deletions.ClusterDeletions.Start;
+import io.lodestone.repository.deletions.Timeline.Event;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
-import io.lodestone.repository.point.RecoveryPointIndex;
-import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
- * Lists the mass deletions of a lineage. It applies the alarm's rule to the log, and asks the
- * {@link DeletionFinder} where each began. The agents' reports stand in only where it has not read
- * the log. Confined to one thread.
+ * Finds the mass deletions of a lineage, for a whole cluster. The agents' reports stand in where it
+ * has not read the log. Used once.
  */
 public final class DeletionHistory {
   private static final int MOST_LISTED = 10;
+  private static final long LISTED_REVISIONS = 200_000;
   private static final int MOST_MARKS = 3;
+  private static final ObjectStorage STORAGE = ObjectStorage.DEFAULT;
+  private static final Path SPOOL = Path.of(System.getProperty("java.io.tmpdir"));
 
   /** Mass deletions that are this close may be parts of one accident. */
   private static final Duration SAME_ACCIDENT = Duration.ofMinutes(10);
 
-  private final Backup backup;
+  private final DeletionLog log;
   private final DeletionReports reports;
-  private final DeletionRule rule;
 
-  /** The ranges after which retention has removed nothing. */
-  private final List<RecoverableRange> unthinned;
+  /** The deletions by the revision before them. */
+  private final NavigableMap<Long, Found> found = new TreeMap<>();
 
-  private final boolean hasPredecessor;
+  /** The revisions that the last deletion may mean, each with its description. */
+  private final NavigableMap<Long, String> points = new TreeMap<>();
 
-  /**
-   * A mass deletion.
-   *
-   * @param start empty if only an agent's report shows it
-   * @param mayHideLater whether damage may hide a later one
-   */
-  public record Found(DeletionIncident incident, Optional<Start> start, boolean mayHideLater) {
-    /** Sentences on what is uncertain about its start. */
-    public List<String> doubts() {
-      if (start.isEmpty()) {
-        return List.of();
-      }
-      Deletion own = start.get().own();
-      Deletion widest = start.get().widest();
-      List<String> doubts = new ArrayList<>(own.doubts());
-      if (widest.before() < own.before()) {
-        doubts.add(
-            "this includes what was deleted just before, such as "
-                + widest.first().get(0)
-                + "; revision "
-                + own.before()
-                + " leaves that out");
-      }
-      if (widest.capturedLate()) {
-        doubts.add(
-            "the deletion happened before the time that is shown, while the backup was behind");
-      }
-      return doubts;
-    }
-  }
+  private final List<String> doubts = new ArrayList<>();
 
-  /** What the log has after a revision; {@code through} is where the last was noticed. */
-  private record Search(long after, List<Found> found, long through) {}
+  /** Why not even a single point is certain. */
+  private Optional<String> refusal = Optional.empty();
+
+  /** Where a mass deletion began, without and with whatever else was deleted right before it. */
+  public record Alarm(Deletion own, Deletion widest) {}
+
+  /** It has no start if only an agent's report shows it. */
+  private record Found(DeletionIncident incident, Optional<Start> start) {}
 
   public DeletionHistory(Repository repository, Lineage lineage) throws IOException {
+    this.log = DeletionLog.open(repository, lineage, SPOOL, DeletionLog.OBJECTS_AHEAD);
     this.reports = new DeletionReports(repository, lineage);
-    this.rule = reports.rule();
-    Path spool = Path.of(System.getProperty("java.io.tmpdir"));
-    this.backup = Backup.open(repository, lineage, spool, LogWalk.OBJECTS_AHEAD);
-    RecoveryPointIndex index = backup.index();
-    this.unthinned = index.recoverable().stream().filter(index::isCompleteFrom).toList();
-    this.hasPredecessor =
-        new Origins(index.log()).of(lineage).flatMap(LineageOrigin::predecessor).isPresent();
   }
 
   /**
-   * Returns the last mass deletion that can be restored and some before it, the oldest first.
-   *
-   * @param searchAfter the revision up to which only reports count; 0 to search the whole backup
+   * Finds where a mass deletion began; empty if the backup does not show it. Holds only one part of
+   * the log at a time, as the agent's small heap requires.
    */
-  public List<Found> find(long searchAfter) throws IOException, InterruptedException {
-    List<Found> reported =
-        reports.list().stream()
-            .filter(report -> backup.index().findCovering(report.revision()).isPresent())
-            .map(report -> new Found(report, Optional.empty(), /* mayHideLater= */ false))
-            .toList();
-    if (unthinned.isEmpty()) {
-      return reported;
+  public static Optional<Alarm> locate(
+      Repository repository, Lineage lineage, MassDeletion mass, DeletionRule rule)
+      throws IOException {
+    DeletionLog log = DeletionLog.open(repository, lineage, SPOOL, 0);
+    if (log.index().newest().isEmpty() || log.index().newestRevision() < mass.revision()) {
+      return Optional.empty();
     }
-    try {
-      return join(reported, searchBackwards(earliest(searchAfter)));
-    } catch (LodestoneException e) {
-      if (reported.isEmpty()) {
-        throw e;
-      }
-      DeletionIncident last = reported.get(reported.size() - 1).incident;
-      String text =
-          last.description()
-              + " (later ones may be hidden by damage: "
-              + Damage.orRethrow(e).message()
-              + ")";
-      List<Found> all = new ArrayList<>(reported.subList(0, reported.size() - 1));
-      all.add(
-          new Found(
-              new DeletionIncident(last.revision(), last.at(), text),
-              Optional.empty(),
-              /* mayHideLater= */ true));
-      return all;
-    }
+    return log.searchBack(
+        scope(log, rule),
+        Grouping.CLUSTER,
+        0,
+        mass.revision(),
+        (window, isWhole) ->
+            new ClusterDeletions(window)
+                .startOf(mass)
+                .filter(start -> isWhole || window.writer.hasLeadUpTo(start.own(), NEARBY))
+                .map(start -> describe(start, log)));
+  }
+
+  private static Alarm describe(Start start, DeletionLog log) {
+    return new Alarm(start.own().describe(log), start.widest().describe(log));
+  }
+
+  private static DeletionScope scope(DeletionLog log, DeletionRule rule) {
+    return DeletionScope.ofPrefixes(List.of(log.index().newest().orElseThrow().prefix()))
+        .narrowedTo(rule.countedKeys());
+  }
+
+  /** Returns the last mass deletions of the newest revisions, and older reports; oldest first. */
+  public List<DeletionIncident> list() throws IOException {
+    search(/* isList= */ true);
+    return found.values().stream().map(Found::incident).toList();
   }
 
   /**
-   * Fails unless "the last mass deletion" has one reasonable meaning for a whole cluster.
+   * Returns what "the last mass deletion" means for a whole cluster.
    *
-   * @param found what {@link #find} has returned, at least one
+   * @param warnings receives what the backup does not show of its start
    * @throws AmbiguousDeletionException with the revisions that it may mean
    */
-  public void requireOneMeaning(List<Found> found) throws IOException {
-    Found last = found.get(found.size() - 1);
-    List<Candidate> candidates = new ArrayList<>(candidates(last));
-    // A short-lived namespace raises no alarm, and the person may mean the one that did.
-    Optional<DeletionIncident> alarm = reports.list().stream().reduce((earlier, later) -> later);
+  public Optional<DeletionIncident> last(Consumer<String> warnings) throws IOException {
+    search(/* isList= */ false);
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    Found last = found.pollLastEntry().getValue();
+    points.putIfAbsent(last.incident.revision(), before(last.incident));
+    // A namespace may be short-lived, and the objects of a type may come and go all day.
+    long alarm = reports.list().stream().mapToLong(DeletionIncident::revision).max().orElse(0);
+    KeyGroup.Kind kind = last.start.map(start -> start.mass().group()).orElse(KeyGroup.ALL).kind();
+    long began = last.incident.revision() + 1;
     Instant earliest = last.incident.at();
-    for (Found other : Lists.reverse(found.subList(0, found.size() - 1))) {
-      boolean isNear = other.incident.at().plus(SAME_ACCIDENT).isAfter(earliest);
-      boolean isLastAlarm =
-          alarm.filter(one -> one.revision() == other.incident.revision()).isPresent()
-              && last.start.filter(start -> start.own().objects().isPresent()).isPresent();
-      if ((isNear || isLastAlarm) && !isUndoneBefore(other, last)) {
-        candidates.addAll(candidates(other));
+    for (Found other : found.descendingMap().values()) {
+      boolean isRival =
+          other.incident.at().plus(SAME_ACCIDENT).isAfter(earliest)
+              || kind == KeyGroup.Kind.KUBERNETES_TYPE
+              || (kind == KeyGroup.Kind.NAMESPACE && other.incident.revision() == alarm);
+      if (isRival && other.start.filter(one -> one.own().wasUndoneBefore(began)).isEmpty()) {
+        points.put(other.incident.revision(), before(other.incident));
         earliest = other.incident.at();
       }
     }
-    if (last.mayHideLater) {
+    if (refusal.isPresent() || points.size() > 1) {
       throw new AmbiguousDeletionException(
-          "the log is damaged, so the last mass deletion is not known", candidates);
+          refusal.orElse("'the last mass deletion' may mean several points of this cluster"),
+          points.descendingMap().entrySet().stream()
+              .map(one -> new Candidate(log.lineage(), one.getKey().toString(), one.getValue()))
+              .toList());
     }
-    if (last.start.isPresent()) {
-      requireVisibleMark(last.start.get().own(), candidates);
-    }
-    OwnerMarks.possiblyWaiting(last.incident.revision() + 1, backup.contents())
-        .forEach(
-            (namespace, update) -> {
-              String text =
-                  "before an update of "
-                      + ObjectStorage.DEFAULT.show(namespace)
-                      + ", which is encrypted and may be Terminating";
-              candidates.add(0, new Candidate(backup.lineage(), Long.toString(update - 1), text));
-            });
-    if (candidates.size() > 1) {
-      throw new AmbiguousDeletionException(
-          "'the last mass deletion' may mean several points of this cluster", candidates);
-    }
+    doubts.forEach(warnings);
+    return Optional.of(last.incident);
   }
 
-  /** Going back to any but the right update gives a Terminating namespace, or loses writes. */
-  private void requireVisibleMark(Deletion deletion, List<Candidate> earlier) throws IOException {
-    List<Long> updates = OwnerMarks.possibleMarks(deletion, backup.contents());
-    if (updates.isEmpty()) {
+  private void search(boolean isList) throws IOException {
+    if (log.index().newest().isEmpty()) {
       return;
     }
-    List<Candidate> candidates = new ArrayList<>();
-    for (long update : Lists.reverse(updates.subList(1, Math.min(updates.size(), MOST_MARKS)))) {
-      String text = "before a later update of it; it may already be Terminating there";
-      candidates.add(new Candidate(backup.lineage(), Long.toString(update - 1), text));
-    }
-    candidates.addAll(earlier);
-    throw new AmbiguousDeletionException(
-        "encryption at rest hides which update began the deletion of "
-            + deletion.subject()
-            + ", which is certainly intact at revision "
-            + deletion.before(),
-        candidates);
-  }
-
-  /** Whether the first keys of a deletion all exist again before a later one. */
-  private boolean isUndoneBefore(Found earlier, Found later) throws IOException {
-    if (earlier.start.isEmpty()) {
-      return false;
-    }
-    BackupState state = backup.contents().at(later.incident.revision());
-    for (ByteString key : earlier.start.get().own().sample()) {
-      if (!state.has(key)) {
-        return false;
+    for (DeletionIncident report : reports.list()) {
+      if (log.index().findCovering(report.revision()).isPresent()) {
+        found.put(report.revision(), new Found(report, Optional.empty()));
       }
     }
-    return true;
-  }
-
-  /** Going back before what was deleted just earlier is a choice if it loses writes. */
-  private List<Candidate> candidates(Found found) {
-    DeletionIncident incident = found.incident;
-    String text =
-        "before "
-            + incident.description()
-            + ", at "
-            + Quantities.timeAndAge(incident.at(), Instant.now());
-    String at = Long.toString(incident.revision());
-    if (found.start.filter(Start::losesWrites).isEmpty()) {
-      return List.of(new Candidate(backup.lineage(), at, text));
+    long newest = log.index().newestRevision();
+    long floor = Math.max(endOfPredecessor(), isList ? newest - LISTED_REVISIONS : 0);
+    DeletionRule rule = reports.rule();
+    DeletionLog.Search<Start> search =
+        (window, isWhole) -> isList && !isWhole ? Optional.empty() : add(window, isWhole, rule);
+    try {
+      var unused = log.searchBack(scope(log, rule), Grouping.CLUSTER, floor, newest, search);
+    } catch (LodestoneException e) {
+      if (found.isEmpty()) {
+        throw e;
+      }
+      String damage = Damage.orRethrow(e).message();
+      refusal = Optional.of("the last mass deletion is not known, since " + damage);
     }
-    Start start = found.start.get();
-    return List.of(
-        new Candidate(backup.lineage(), Long.toString(start.own().before()), text),
-        new Candidate(
-            backup.lineage(),
-            at,
-            "also before the deletion of "
-                + start.widest().first().get(0)
-                + ", and without the writes since"));
   }
 
   /** The history within a successor's first base belongs to its predecessor. */
-  private long earliest(long searchAfter) {
-    RecoverableRange oldest = unthinned.get(0);
-    return Math.max(
-        Math.max(1, searchAfter),
-        hasPredecessor ? oldest.base().state().revision() : oldest.firstRevision());
+  private long endOfPredecessor() throws IOException {
+    Optional<LineageOrigin> origin = new Origins(log.index().log()).of(log.lineage());
+    return origin.flatMap(LineageOrigin::predecessor).isPresent()
+        ? log.index().recoverable().get(0).base().state().revision()
+        : 0;
   }
 
-  /** The log's answer replaces a report, whose revision an earlier build may have guessed. */
-  private static List<Found> join(List<Found> reported, Search search) {
-    long searched =
-        Math.min(
-            search.after,
-            search.found.stream()
-                .mapToLong(one -> one.incident.revision())
-                .min()
-                .orElse(Long.MAX_VALUE));
-    List<Found> all = new ArrayList<>(search.found);
-    reported.stream()
-        .filter(
-            one -> one.incident.revision() < searched || one.incident.revision() >= search.through)
-        .forEach(all::add);
-    all.sort(Comparator.comparingLong(one -> one.incident.revision()));
-    return all;
-  }
-
-  /** Goes back one base, then twice as many each time, until it has all of a deletion. */
-  private Search searchBackwards(long earliest) throws IOException, InterruptedException {
-    for (int back = 1; back < unthinned.size(); back *= 2) {
-      long base = unthinned.get(unthinned.size() - back).base().state().revision();
-      if (base <= earliest) {
-        break;
-      }
-      Search search = search(base);
-      if (!search.found.isEmpty()
-          && search.found.get(search.found.size() - 1).incident.revision() >= base) {
-        return search;
-      }
+  /** Replaces reports by a window's mass deletions. Returns the last, if the window has enough. */
+  private Optional<Start> add(DeletionWindow window, boolean isWhole, DeletionRule rule)
+      throws IOException {
+    List<Start> starts = new ClusterDeletions(window).last(MOST_LISTED, rule);
+    Optional<Start> last = starts.stream().reduce((earlier, later) -> later);
+    if (!isWhole
+        && last.filter(one -> window.writer.hasLeadUpTo(one.widest(), SAME_ACCIDENT)).isEmpty()) {
+      return Optional.empty();
     }
-    return search(earliest);
+    long searched = starts.size() < MOST_LISTED ? window.after : starts.get(0).widest().first - 1;
+    last.ifPresent(one -> found.subMap(searched, one.own().last).clear());
+    for (Start start : starts) {
+      DeletionIncident incident = start.mass().toIncident(describe(start, log));
+      found.putIfAbsent(incident.revision(), new Found(incident, Optional.of(start)));
+    }
+    if (!found.isEmpty()) {
+      examine(found.lastEntry().getValue(), window);
+    }
+    return last;
   }
 
-  private Search search(long after) throws IOException, InterruptedException {
-    List<MassDeletion> noticed = DeletionReplay.find(backup, rule, from(unthinned, after), after);
-    NavigableMap<Long, Found> found = new TreeMap<>();
-    long through = 0;
-    for (MassDeletion mass :
-        noticed.subList(Math.max(0, noticed.size() - MOST_LISTED), noticed.size())) {
-      Optional<Start> start = new DeletionFinder(backup).startOf(mass, rule);
-      if (start.isPresent()) {
-        Deletion widest = start.get().widest();
-        found.putIfAbsent(
-            widest.before(), new Found(mass.toIncident(widest), start, /* mayHideLater= */ false));
-        through = mass.revision();
+  /** Notes what a person who means a deletion must be told or asked. */
+  private void examine(Found last, DeletionWindow window) throws IOException {
+    // An encrypted namespace that waits for its pods has lost no key, but has a mark and a status.
+    long began = last.incident.revision() + 1;
+    for (OwnerMarks.Mark mark : window.writer.owners.open()) {
+      List<Long> since = mark.possible().stream().filter(update -> update > began).toList();
+      if (since.size() > 1 && STORAGE.isNamespace(mark.owner())) {
+        addMark(STORAGE.show(mark.owner()), since.get(0));
       }
     }
-    return new Search(after, List.copyOf(found.values()), through);
+    if (last.start.isEmpty()) {
+      return;
+    }
+    Start start = last.start.get();
+    Deletion own = start.own().describe(log);
+    Deletion widest = start.widest().describe(log);
+    String other = widest.first().get(0);
+    doubts.addAll(own.doubts());
+    if (start.losesWrites()) {
+      points.put(own.before(), before(last.incident));
+      points.put(
+          widest.before(),
+          "also before the deletion of " + other + ", and without the writes since");
+    } else if (widest.before() < own.before()) {
+      doubts.add(
+          "this includes what was deleted just before, such as %s; revision %s leaves that out"
+              .formatted(other, own.before()));
+    }
+    if (widest.capturedLate()) {
+      doubts.add(
+          "the deletion happened before the time that is shown, while the backup was behind");
+    }
+    // Going back to any but the right update gives a marked object, or loses writes.
+    List<Long> marks = window.writer.owners.possibleMarks(start.own().first);
+    String later = "before a later update of it; it may already be Terminating there";
+    marks.stream().limit(MOST_MARKS).skip(1).forEach(mark -> points.put(mark - 1, later));
+    if (!marks.isEmpty()) {
+      String text =
+          "encryption at rest hides which update began the deletion of %s, which is certainly intact at revision %s";
+      refusal = Optional.of(text.formatted(own.subject(), own.before()));
+    }
+    Optional<Event> hidden = start.own().hidden.filter(one -> one.possibleMark() < began);
+    hidden.ifPresent(one -> addMark(STORAGE.show(one.key()), one.possibleMark()));
+    if (window.mayBeginInDamage(start.widest())) {
+      refusal = Optional.of(DeletionWindow.BEGINS_IN_DAMAGE);
+    }
   }
 
-  /** Drops the ranges that a later base at or below {@code revision} makes unnecessary. */
-  private static List<RecoverableRange> from(List<RecoverableRange> ranges, long revision) {
-    int first = 0;
-    while (first + 1 < ranges.size()
-        && ranges.get(first + 1).base().state().revision() <= revision) {
-      first++;
-    }
-    return ranges.subList(first, ranges.size());
+  private void addMark(String name, long update) {
+    points.put(update - 1, "before an encrypted update of " + name + " that may be its mark");
+  }
+
+  private static String before(DeletionIncident incident) {
+    String when = Quantities.timeAndAge(incident.at(), Instant.now());
+    return "before " + incident.description() + ", at " + when;
   }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * Stores the mass deletions that agents have reported in a lineage, and their rule. Thread-safe.
  */
 public record DeletionReports(Repository repository, Lineage lineage) {
-  /** The description of a deletion that an older agent has only marked. */
+  /** The description of a deletion that has a mark, but no report. */
   private static final String UNNAMED = "many keys were deleted";
 
   private static final String INCIDENTS = "deletions";
@@ -28,16 +28,13 @@ public record DeletionReports(Repository repository, Lineage lineage) {
 
   /** Returns the last reports, the oldest first. Reads no part of the log. */
   public List<DeletionIncident> list() throws IOException {
-    NavigableMap<Long, DeletionIncident> reports = new TreeMap<>();
+    NavigableMap<Long, DeletionIncident> reports = new TreeMap<>(byRevision());
     for (Mark mark : repository.marks(lineage)) {
       if (mark.until().isPresent()) {
-        reports.put(
+        reports.putIfAbsent(
             mark.revision(), new DeletionIncident(mark.revision(), mark.markedAt(), UNNAMED));
       }
     }
-    notes()
-        .newest(INCIDENTS, DeletionIncident.class, MOST_LISTED)
-        .forEach(one -> reports.put(one.revision(), one));
     return reports.values().stream().skip(Math.max(0, reports.size() - MOST_LISTED)).toList();
   }
 

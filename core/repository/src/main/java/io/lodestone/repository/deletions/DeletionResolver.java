@@ -11,7 +11,6 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.Undo;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,30 +37,25 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
     if (selection.deleted().isEmpty()) {
       return Optional.empty();
     }
-    Optional<Undo> undo = selection.choice().undo();
+    Optional<Undo> undo = selection.choice().point().undo();
     List<Lineage> lineages =
         undo.isPresent()
             ? List.of(resolver.toRead(RecoveryTarget.of(undo.get())).lineage())
             : resolver.ancestry();
-    try {
-      for (Lineage lineage : lineages) {
-        Optional<StateBeforeDeletion> found =
-            StateBeforeDeletion.find(repository, lineage, selection, spool);
-        if (found.isPresent()) {
-          announce(found.get());
-          return found;
-        }
+    for (Lineage lineage : lineages) {
+      Optional<StateBeforeDeletion> found =
+          StateBeforeDeletion.find(repository, lineage, selection, spool);
+      if (found.isPresent()) {
+        announce(found.get());
+        return found;
       }
-      if (undo.isPresent()) {
-        throw new LodestoneException(
-            "'" + undo.get() + "' means none of the selected keys in lineage " + lineages.get(0),
-            "check the revisions and the lineage; the history of a key shows when it changed");
-      }
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the log was read");
     }
+    if (undo.isPresent()) {
+      throw new LodestoneException(
+          "'" + undo.get() + "' means none of the selected keys in lineage " + lineages.get(0),
+          "check the revisions and the lineage; the history of a key shows when it changed");
+    }
+    return Optional.empty();
   }
 
   /**
@@ -70,24 +64,16 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
    */
   public void requireNewestIsMeant(ByteString prefix, long lacking) throws IOException {
     Lineage lineage = resolver.current();
-    List<Candidate> candidates = new ArrayList<>();
-    long newest = repository.contents(lineage, spool).newestRevision();
-    candidates.add(
-        new Candidate(
-            lineage,
-            Long.toString(newest),
-            "the backup's newest state, with " + Quantities.count(lacking, "key") + " to write"));
-    try {
-      for (Deletion deletion :
-          new DeletionFinder(repository, lineage, spool)
-              .recent(prefix, ObjectStorage.DEFAULT, DeletionFinder.FIRST_WINDOW, MOST_RIVALS)) {
-        if (2 * deletion.keys() >= lacking) {
-          candidates.add(deletion.toCandidate(""));
-        }
+    String newest = Long.toString(repository.contents(lineage, spool).newestRevision());
+    String text =
+        "the backup's newest state, with " + Quantities.count(lacking, "key") + " to write";
+    List<Candidate> candidates = new ArrayList<>(List.of(new Candidate(lineage, newest, text)));
+    for (Deletion deletion :
+        new DeletionFinder(repository, lineage, spool)
+            .recent(prefix, ObjectStorage.DEFAULT, DeletionLog.FIRST_WINDOW, MOST_RIVALS)) {
+      if (2 * deletion.keys() >= lacking) {
+        candidates.add(deletion.toCandidate(""));
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the log was read");
     }
     if (candidates.size() > 1) {
       throw new AmbiguousDeletionException(

@@ -3,6 +3,7 @@ package io.lodestone.repository.deletions;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,22 +33,22 @@ public record DeletionScope(
 
   /** The keys below any of these prefixes. The expiry of a lease is no deletion there. */
   public static DeletionScope ofPrefixes(List<ByteString> prefixes) {
+    return ofPrefixes(prefixes, ObjectStorage.DEFAULT);
+  }
+
+  static DeletionScope ofPrefixes(List<ByteString> prefixes, ObjectStorage storage) {
     return new DeletionScope(
         KeyRange.prefix(
             prefixes.stream().reduce(DeletionScope::commonPrefix).orElse(ByteString.EMPTY)),
         key -> prefixes.stream().anyMatch(key::startsWith),
         Optional.empty(),
         Optional.of(row -> row.getLease() == 0),
-        ObjectStorage.DEFAULT);
+        storage);
   }
 
   static ByteString commonPrefix(ByteString one, ByteString other) {
-    int length = 0;
-    while (length < Math.min(one.size(), other.size())
-        && one.byteAt(length) == other.byteAt(length)) {
-      length++;
-    }
-    return one.substring(0, length);
+    int differs = Arrays.mismatch(one.toByteArray(), other.toByteArray());
+    return differs < 0 ? one : one.substring(0, differs);
   }
 
   DeletionScope narrowedTo(Predicate<ByteString> some) {
@@ -57,6 +58,10 @@ public record DeletionScope(
   /** Whether it may have Kubernetes objects, whose deletion begins before their removal. */
   boolean mayHaveObjects() {
     return range.start().size() <= 1 || storage.isObject(range.start());
+  }
+
+  boolean wants(KeyValue row) {
+    return wanted.isEmpty() || wanted.get().test(row);
   }
 
   boolean contains(ByteString key) {

@@ -74,12 +74,7 @@ public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
     NAMESPACE
   }
 
-  /** The groups of a key; none if its deletion does not count. */
-  static List<KeyGroup> of(ByteString key) {
-    return of(key, ETCD_PREFIXES);
-  }
-
-  /** The same, if Kubernetes keeps its objects below these prefixes. */
+  /** The groups of a key, if Kubernetes uses these prefixes; none if it does not count. */
   static List<KeyGroup> of(ByteString key, List<String> etcdPrefixes) {
     String text = text(key);
     Optional<String> etcdPrefix = etcdPrefixes.stream().filter(text::startsWith).findFirst();
@@ -130,12 +125,9 @@ public record KeyGroup(Kind kind, ByteString name, String etcdPrefix) {
     return kind == Kind.NAMESPACE || kind == Kind.KUBERNETES_TYPE;
   }
 
-  /** For the type of namespaces or of CRDs, the group that is deleted with one of them. */
-  KeyGroup ownedBy(ByteString object) {
-    if (text(name).equals(etcdPrefix + NAMESPACES + "/")) {
-      return new KeyGroup(Kind.NAMESPACE, object, etcdPrefix);
-    }
-    List<String> type = Lists.reverse(Splitter.on('.').limit(2).splitToList(text(object)));
+  /** The type that a CRD of this name defines. */
+  static KeyGroup ofDefinition(ByteString name, String etcdPrefix) {
+    List<String> type = Lists.reverse(Splitter.on('.').limit(2).splitToList(text(name)));
     return new KeyGroup(
         Kind.KUBERNETES_TYPE, bytes(etcdPrefix + String.join("/", type) + "/"), etcdPrefix);
   }

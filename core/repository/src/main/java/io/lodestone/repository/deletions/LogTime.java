@@ -1,7 +1,6 @@
 package io.lodestone.repository.deletions;
 
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -103,14 +102,7 @@ record LogTime(
   }
 
   static LogTime decode(ByteString bytes) {
-    ByteBuffer in = bytes.asReadOnlyByteBuffer();
-    return new LogTime(
-        in.getLong(),
-        in.getLong(),
-        in.getLong(),
-        in.getLong(),
-        in.getLong(),
-        in.getLong(),
-        in.getLong());
+    long[] parts = Longs.decode(bytes, 7);
+    return new LogTime(parts[0], parts[1], parts[2], parts[3], parts[4], parts[5], parts[6]);
   }
 }

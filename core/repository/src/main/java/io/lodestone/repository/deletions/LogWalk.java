@@ -2,10 +2,8 @@ package io.lodestone.repository.deletions;
 
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.KeyRange;
 import io.lodestone.api.Revision;
 import io.lodestone.repository.BackupContents;
-import io.lodestone.repository.deletions.DeletionWindow.Backup;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -13,6 +11,7 @@ import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,12 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * the revisions that the log lacks. Confined to one thread.
  */
 final class LogWalk {
-  /** How many parts of about 8 MiB are usually read ahead. */
-  static final int OBJECTS_AHEAD = 4;
-
-  private final Backup backup;
-  private final RecoverableRange first;
-  private final ObjectStorage storage;
+  private final DeletionLog log;
+  private final DeletionScope scope;
   private final Visitor visitor;
   private LogTime time;
 
@@ -37,54 +32,46 @@ final class LogWalk {
 
     /** Also called again for the same revision, if time has passed without a change. */
     default void complete(LogTime time) throws IOException {}
-
-    /** The revisions after {@code last} were not captured, up to {@code resumesAt}. */
-    default void gap(long last, long resumesAt) {}
   }
 
-  /** Starts after a revision, which {@code first} has. */
-  LogWalk(
-      Backup backup, RecoverableRange first, long after, ObjectStorage storage, Visitor visitor) {
-    this.backup = backup;
-    this.first = first;
-    this.storage = storage;
+  private LogWalk(DeletionLog log, DeletionScope scope, Visitor visitor, LogTime start) {
+    this.log = log;
+    this.scope = scope;
     this.visitor = visitor;
-    this.time = LogTime.of(after, first.base().state().at());
+    this.time = start;
+  }
+
+  /**
+   * Walks the revisions in {@code (after, last]}. The keys of {@code scope} that differ on the two
+   * sides of a gap are delivered as the changes of the gap's first revision.
+   */
+  static void walk(DeletionLog log, long after, long last, DeletionScope scope, Visitor visitor)
+      throws IOException {
+    RecoverableRange first = log.index().covering(after);
+    LogWalk walk = new LogWalk(log, scope, visitor, LogTime.of(after, first.base().state().at()));
+    for (RecoverableRange range : log.index().recoverable()) {
+      if (range.base().seq() >= first.base().seq() && walk.revision() < last) {
+        if (range.firstRevision() > walk.revision()) {
+          walk.bridge(range);
+        }
+        walk.read(range, last);
+      }
+    }
   }
 
   private long revision() {
     return time.revision();
   }
 
-  /**
-   * Walks up to revision {@code last}. The keys of {@code scope} that differ on the two sides of a
-   * gap are delivered as the changes of the gap's first revision.
-   */
-  void through(long last, DeletionScope scope) throws IOException, InterruptedException {
-    for (RecoverableRange range : backup.index().recoverable()) {
-      if (range.base().seq() >= first.base().seq() && revision() < last) {
-        if (range.firstRevision() > revision()) {
-          bridge(range, scope);
-        }
-        read(range, last);
-      }
-    }
-  }
-
-  private void bridge(RecoverableRange next, DeletionScope scope) throws IOException {
+  private void bridge(RecoverableRange next) throws IOException {
     long last = revision();
     AtomicLong sub = new AtomicLong();
-    visitor.gap(last, next.firstRevision());
-    KeyRange keys =
-        next.prefix().isEmpty() || KeyRange.prefix(next.prefix()).contains(scope.range())
-            ? scope.range()
-            : KeyRange.prefix(next.prefix());
-    BackupContents contents = backup.contents();
+    BackupContents contents = log.contents();
     contents
         .at(next.firstRevision())
         .changesSince(
             contents.at(last),
-            keys,
+            scope.range(),
             scope::contains,
             (before, after) -> {
               if (before.isPresent()
@@ -105,8 +92,8 @@ final class LogWalk {
   }
 
   /** Delivers what a range has after the present revision, up to {@code last}. */
-  void read(RecoverableRange range, long last) throws IOException, InterruptedException {
-    RecoveryPointIndex index = backup.index();
+  private void read(RecoverableRange range, long last) throws IOException {
+    RecoveryPointIndex index = log.index();
     LogState base = range.base().state();
     long from =
         revision() < base.revision()
@@ -114,11 +101,10 @@ final class LogWalk {
             : index.firstAbove(range, revision()).orElse(range.lastSeq() + 1);
     try (LogStream items =
         new LogStream(
-            index.log(), from, range.lastSeq(), Optional.empty(), true, backup.objectsAhead())) {
+            index.log(), from, range.lastSeq(), Optional.empty(), true, log.objectsAhead())) {
       long open = 0;
-      for (StreamItem item = items.next();
-          !(item instanceof StreamItem.End) && revision() < last;
-          item = items.next()) {
+      while (revision() < last) {
+        StreamItem item = items.poll(Duration.ZERO).orElseThrow();
         if (item instanceof RevisionRecord row && row.main() > revision()) {
           if (open > revision() && row.main() > open) {
             // Within a base, revisions have neither an end marker nor a time.
@@ -133,6 +119,8 @@ final class LogWalk {
           complete(end.revision(), end.at());
         } else if (item instanceof StreamItem.Complete earlier) {
           time = LogTime.of(revision(), earlier.at());
+        } else if (item instanceof StreamItem.End) {
+          return;
         }
       }
     }
@@ -140,9 +128,7 @@ final class LogWalk {
 
   private void deliver(RevisionRecord row) throws IOException {
     ByteString key = row.key();
-    if (!row.tombstone() && storage.isClock(key)) {
-      time = storage.renewal(row.keyValue()).map(time::ticked).orElse(time);
-    }
+    time = scope.storage().tick(key, row).map(time::ticked).orElse(time);
     if (!key.isEmpty()) {
       visitor.row(row, key);
     }

@@ -14,7 +14,10 @@ final class Longs {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 
-  static long get(ByteString bytes, int index) {
-    return bytes.substring(index * Long.BYTES).asReadOnlyByteBuffer().getLong();
+  /** Reads the first numbers of some bytes. */
+  static long[] decode(ByteString bytes, int count) {
+    long[] values = new long[count];
+    bytes.asReadOnlyByteBuffer().asLongBuffer().get(values);
+    return values;
   }
 }

@@ -1,77 +1,40 @@
 package io.lodestone.repository.deletions;
 
-import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.ShellWords;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Undo;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A deletion that has taken a large share of some keys. It may still go on. Immutable.
  *
- * @param together the groups that lost keys at the same time, with {@code group}
- * @param firstRemoval the revision of the first tombstone that the alarm has counted
- * @param revision that of the last one; {@link DeletionFinder#startOf} goes back from there
+ * @param revision that of the last deletion that was counted
  * @param of how many keys the group had; 0 for a namespace
- * @param prefix what all deleted keys begin with
  */
-public record MassDeletion(
-    KeyGroup group,
-    Set<KeyGroup> together,
-    long firstRemoval,
-    long revision,
-    long keys,
-    long of,
-    ByteString prefix) {
+public record MassDeletion(KeyGroup group, long revision, long keys, long of) {
+  /** A narrower group names a deletion if it has this share of the widest one's keys. */
+  private static final double NEARLY_ALL = 0.9;
 
-  public MassDeletion {
-    together = Set.copyOf(together);
-  }
-
-  static MassDeletion of(DeclineTracker.Decline decline, long keys, long of) {
-    return new MassDeletion(
-        decline.group(),
-        Set.of(decline.group()),
-        decline.before() + 1,
-        decline.revision(),
-        keys,
-        of,
-        decline.prefix());
-  }
-
-  MassDeletion with(Set<KeyGroup> others) {
-    return new MassDeletion(
-        group, Sets.union(together, others), firstRemoval, revision, keys, of, prefix);
-  }
-
-  MassDeletion alone() {
-    return new MassDeletion(group, Set.of(group), firstRemoval, revision, keys, of, prefix);
-  }
-
-  MassDeletion grownTo(DeclineTracker.Decline decline) {
-    return new MassDeletion(
-        group, together, firstRemoval, revision, decline.fallen(), of, decline.prefix());
-  }
-
-  /** Whether a key is in one of its groups, or is the namespace or CRD of one. */
-  boolean concerns(ByteString key) {
-    return KeyGroup.of(key).stream().anyMatch(together::contains)
-        || together.stream().anyMatch(one -> one.owner().equals(Optional.of(key)));
+  /** Of the groups that lost keys in one incident, returns the one that describes it best. */
+  static Optional<MassDeletion> naming(Collection<MassDeletion> together) {
+    long most = together.stream().mapToLong(MassDeletion::keys).max().orElse(0);
+    return together.stream()
+        .filter(one -> (double) one.keys >= NEARLY_ALL * (double) most)
+        .max(Comparator.comparing(one -> one.group.kind()));
   }
 
   /** Returns the deletion as a lineage records it. */
-  public DeletionIncident toIncident(Deletion start) {
+  public DeletionIncident toIncident(DeletionHistory.Alarm start) {
+    ByteString prefix = start.own().prefix();
     String where = prefix.isEmpty() ? "" : " that begin with " + KeyText.of(prefix);
     return new DeletionIncident(
-        start.before(),
-        start.at(),
-        switch (group.kind()) {
-          case ALL, PREFIX, DEEP_PREFIX -> keys + " keys" + where + " were deleted";
-          case KUBERNETES_TYPE, NAMESPACE -> describe();
-        });
+        start.widest().before(),
+        start.widest().at(),
+        group.isOfObjects() ? describe() : keys + " keys" + where + " were deleted");
   }
 
   public String describe() {
@@ -91,7 +54,7 @@ public record MassDeletion(
    *
    * @param start empty if the backup does not have the deletion yet
    */
-  public String command(String cluster, Lineage lineage, Optional<DeletionFinder.Start> start) {
+  public String command(String cluster, Lineage lineage, Optional<DeletionHistory.Alarm> start) {
     String at = ShellWords.quote(start.map(this::point).orElse("before the last mass deletion"));
     String point =
         " --cluster " + ShellWords.quote(cluster) + " --lineage " + lineage + " --at " + at;
@@ -118,9 +81,9 @@ public record MassDeletion(
   }
 
   /** The deletion may still go on, so an undo names only its start. */
-  private String point(DeletionFinder.Start start) {
+  private String point(DeletionHistory.Alarm start) {
     return group.kind() == KeyGroup.Kind.ALL
         ? Long.toString(start.widest().before())
-        : Undo.ofDeletionFrom(start.named()).toString();
+        : Undo.ofDeletionFrom(start.own().before() + 1).toString();
   }
 }

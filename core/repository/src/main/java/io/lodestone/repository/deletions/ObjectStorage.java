@@ -1,19 +1,25 @@
 package io.lodestone.repository.deletions;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.revisions.RevisionRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What the search for deletions knows of the way Kubernetes stores its objects. Immutable. */
 public final class ObjectStorage {
   /** Kubernetes and OpenShift with their default prefixes, without keys for encrypted objects. */
   static final ObjectStorage DEFAULT =
       new ObjectStorage(KeyGroup.ETCD_PREFIXES, KeyValue::getValue);
+
+  private static final ByteString ENCRYPTED = ByteString.copyFromUtf8("k8s:enc:");
 
   private final List<String> etcdPrefixes;
   private final Function<KeyValue, ByteString> decrypt;
@@ -66,6 +72,27 @@ public final class ObjectStorage {
     return KeyGroup.of(key, etcdPrefixes);
   }
 
+  /**
+   * The one namespace, type or top-level folder under which a list of deletions shows a key.
+   *
+   * @param marked the namespaces and CRDs whose deletion began together with the key's
+   */
+  KeyGroup listedUnder(ByteString key, Set<ByteString> marked) {
+    Stream<ByteString> owners = marked.isEmpty() ? Stream.empty() : owners(key).stream();
+    return Stream.concat(Stream.of(key).filter(this::isOwner), owners.filter(marked::contains))
+        .findFirst()
+        .map(this::ownedBy)
+        .orElseGet(
+            () ->
+                groups(key).stream()
+                    .filter(group -> group.kind() != KeyGroup.Kind.DEEP_PREFIX)
+                    .reduce(KeyGroup.ALL, (wider, narrower) -> narrower));
+  }
+
+  boolean isNamespace(ByteString key) {
+    return isIn(key, namespaces);
+  }
+
   boolean isObject(ByteString key) {
     return isIn(key, roots);
   }
@@ -77,7 +104,7 @@ public final class ObjectStorage {
 
   /** Whether this is a namespace or a CRD, with which Kubernetes deletes other objects. */
   boolean isOwner(ByteString key) {
-    return isIn(key, namespaces) || isIn(key, definitions);
+    return isNamespace(key) || isIn(key, definitions);
   }
 
   /** The keys of an object's namespace and CRD, as far as it has them. */
@@ -89,11 +116,13 @@ public final class ObjectStorage {
   }
 
   /** The group that is deleted with a namespace or a CRD. */
-  Optional<KeyGroup> ownedBy(ByteString owner) {
-    return groups(owner).stream()
-        .filter(group -> group.kind() == KeyGroup.Kind.KUBERNETES_TYPE)
-        .findFirst()
-        .map(type -> type.ownedBy(owner.substring(Math.min(owner.size(), type.name().size()))));
+  KeyGroup ownedBy(ByteString owner) {
+    List<ByteString> folders = isNamespace(owner) ? namespaces : definitions;
+    int index = Iterables.indexOf(folders, owner::startsWith);
+    ByteString name = owner.substring(folders.get(index).size());
+    return isNamespace(owner)
+        ? new KeyGroup(KeyGroup.Kind.NAMESPACE, name, etcdPrefixes.get(index))
+        : KeyGroup.ofDefinition(name, etcdPrefixes.get(index));
   }
 
   /** Whether an update of this key is unlikely to be a controller's report of a status. */
@@ -101,18 +130,27 @@ public final class ObjectStorage {
     return isIn(key, userData) || !isObject(key);
   }
 
-  /** Whether this is a Lease that the control plane renews every few seconds. */
-  boolean isClock(ByteString key) {
-    return isIn(key, clocks);
-  }
-
-  Optional<Instant> renewal(KeyValue lease) {
-    return ObjectTimestamps.renewal(decrypt.apply(lease));
+  /** The time in a row, if it is a Lease that the control plane renews every few seconds. */
+  Optional<Instant> tick(ByteString key, RevisionRecord row) {
+    return !row.tombstone() && isIn(key, clocks)
+        ? ObjectTimestamps.renewal(decrypt.apply(row.keyValue()))
+        : Optional.empty();
   }
 
   /** Returns empty if the object is encrypted or damaged. */
   Optional<ObjectTimestamps> timestamps(KeyValue row) {
     return ObjectTimestamps.parse(decrypt.apply(row));
+  }
+
+  /** Whether this is an object that has a {@code deletionTimestamp}. */
+  boolean isMarked(KeyValue row) {
+    return isObject(row.getKey())
+        && timestamps(row).flatMap(ObjectTimestamps::deletedSeconds).isPresent();
+  }
+
+  /** Whether this is an object that is encrypted with a key that was not given. */
+  boolean isEncrypted(KeyValue row) {
+    return row.getValue().startsWith(ENCRYPTED) && timestamps(row).isEmpty();
   }
 
   /** Helm changes a release's status before it deletes anything, as Kubernetes marks an object. */

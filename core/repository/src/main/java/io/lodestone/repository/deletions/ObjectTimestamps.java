@@ -1,16 +1,13 @@
 package io.lodestone.repository.deletions;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
+import com.google.protobuf.UnknownFieldSet;
 import io.lodestone.json.JsonMappers;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +19,7 @@ import java.util.Set;
  */
 record ObjectTimestamps(long createdSeconds, Optional<Long> deletedSeconds) {
   private static final ByteString MAGIC = ByteString.copyFromUtf8("k8s\0");
-  private static final JsonFactory JSON = JsonMappers.plain().getFactory();
+  private static final ObjectReader JSON_METADATA = JsonMappers.plain().reader().at("/metadata");
   private static final Set<String> UNINSTALLED = Set.of("uninstalling", "uninstalled");
 
   // The field numbers in runtime.Unknown, any object, ObjectMeta, LeaseSpec and Time.
@@ -74,36 +71,10 @@ record ObjectTimestamps(long createdSeconds, Optional<Long> deletedSeconds) {
   }
 
   private static Optional<ObjectTimestamps> parseJson(ByteString value) throws IOException {
-    try (JsonParser json = JSON.createParser(value.newInput())) {
-      boolean found = false;
-      if (json.nextToken() == JsonToken.START_OBJECT) {
-        while (!found && json.nextToken() == JsonToken.FIELD_NAME) {
-          found = json.currentName().equals("metadata");
-          if (json.nextToken() != JsonToken.START_OBJECT || !found) {
-            json.skipChildren();
-          }
-        }
-      }
-      return found ? parseMetadata(json) : Optional.empty();
-    }
-  }
-
-  private static Optional<ObjectTimestamps> parseMetadata(JsonParser json) throws IOException {
-    Optional<Long> created = Optional.empty();
-    Optional<Long> deleted = Optional.empty();
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
-      String name = json.currentName();
-      if (json.nextToken() != JsonToken.VALUE_STRING) {
-        json.skipChildren();
-      } else if (name.equals("creationTimestamp")) {
-        created = Optional.of(Instant.parse(json.getText()).getEpochSecond());
-      } else if (name.equals("deletionTimestamp")) {
-        deleted = Optional.of(Instant.parse(json.getText()).getEpochSecond());
-      }
-    }
-    return created.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new ObjectTimestamps(created.get(), deleted));
+    JsonNode metadata = JSON_METADATA.readTree(value.newInput());
+    Optional<Long> deleted = seconds(metadata.path("deletionTimestamp"));
+    return seconds(metadata.path("creationTimestamp"))
+        .map(created -> new ObjectTimestamps(created, deleted));
   }
 
   private static ByteString object(ByteString value) throws IOException {
@@ -115,24 +86,16 @@ record ObjectTimestamps(long createdSeconds, Optional<Long> deletedSeconds) {
   }
 
   private static List<ByteString> fields(ByteString message, int number) throws IOException {
-    List<ByteString> found = new ArrayList<>();
-    CodedInputStream in = message.newCodedInput();
-    in.enableAliasing(true);
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      if (tag == (number << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
-        found.add(in.readBytes());
-      } else {
-        in.skipField(tag);
-      }
-    }
-    return found;
+    return UnknownFieldSet.parseFrom(message).getField(number).getLengthDelimitedList();
+  }
+
+  private static Optional<Long> seconds(JsonNode time) {
+    return Optional.ofNullable(time.textValue()).map(text -> Instant.parse(text).getEpochSecond());
   }
 
   private static Optional<Long> seconds(ByteString time) throws IOException {
-    CodedInputStream in = time.newCodedInput();
-    return in.readTag() == SECONDS << 3
-        ? Optional.of(in.readInt64())
-            .filter(seconds -> seconds > 0 && seconds < Long.MAX_VALUE / 1_000_000)
-        : Optional.empty();
+    return UnknownFieldSet.parseFrom(time).getField(SECONDS).getVarintList().stream()
+        .findFirst()
+        .filter(seconds -> seconds > 0 && seconds < Long.MAX_VALUE / 1_000_000);
   }
 }

@@ -8,8 +8,6 @@ import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.Undo;
-import io.lodestone.repository.deletions.Bursts.Burst;
-import io.lodestone.repository.deletions.DeletionWindow.Backup;
 import io.lodestone.repository.lookup.KeyOverlay;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +29,7 @@ import java.util.stream.Stream;
  * change. Get one from a {@link DeletionResolver}. Spills to disk. Confined to one thread.
  */
 public final class StateBeforeDeletion implements Closeable {
-  private final Backup backup;
+  private final DeletionLog log;
   private final DeletedSelection selection;
 
   /**
@@ -44,13 +41,30 @@ public final class StateBeforeDeletion implements Closeable {
   /** The values that differ from those at {@link #revision}. */
   private final KeyOverlay overlay;
 
-  private final List<Owned> owned = new ArrayList<>();
+  private final List<Part> parts = new ArrayList<>();
   private final List<Deletion> deletions = new ArrayList<>();
   private final List<DeletionScope> present = new ArrayList<>();
   private long revision;
 
-  /** The objects of a scope that go with these namespaces and CRDs, from their marks on. */
-  private record Owned(DeletionScope scope, Map<ByteString, Long> marks) {
+  /** A scope without the keys of earlier ones, and the revisions from which its keys are taken. */
+  private static final class Part {
+    final DeletionScope scope;
+
+    /** The namespaces and CRDs whose objects belong to the set, from their marks on. */
+    final Map<ByteString, Long> marks = new HashMap<>();
+
+    /** Up to here, every change counts. */
+    long point;
+
+    /** Up to here, some keys of the set have changed before their own deletion. */
+    long end;
+
+    Part(DeletionScope whole, List<Part> earlier) {
+      List<Part> others = List.copyOf(earlier);
+      this.scope =
+          whole.narrowedTo(key -> others.stream().noneMatch(one -> one.scope.contains(key)));
+    }
+
     Optional<Long> markOf(ByteString key) {
       return marks.isEmpty() || !scope.contains(key)
           ? Optional.empty()
@@ -61,21 +75,21 @@ public final class StateBeforeDeletion implements Closeable {
     }
   }
 
-  private StateBeforeDeletion(Backup backup, DeletedSelection selection) {
-    this.backup = backup;
+  private StateBeforeDeletion(DeletionLog log, DeletedSelection selection) {
+    this.log = log;
     this.selection = selection;
-    this.members = new SpillingMap(backup.spool(), Timeline.MEMORY_BYTES);
-    this.overlay = new KeyOverlay(backup.spool());
+    this.members = new SpillingMap(log.spool(), Timeline.MEMORY_BYTES);
+    this.overlay = new KeyOverlay(log.spool());
   }
 
   /** Returns empty if the lineage has no deletion of any of the keys. */
   static Optional<StateBeforeDeletion> find(
       Repository repository, Lineage lineage, DeletedSelection selection, Path spool)
-      throws IOException, InterruptedException {
-    Backup backup = Backup.open(repository, lineage, spool, LogWalk.OBJECTS_AHEAD);
-    StateBeforeDeletion state = new StateBeforeDeletion(backup, selection);
+      throws IOException {
+    DeletionLog log = DeletionLog.open(repository, lineage, spool, DeletionLog.OBJECTS_AHEAD);
+    StateBeforeDeletion state = new StateBeforeDeletion(log, selection);
     Optional<Undo> changes =
-        selection.choice().undo().filter(undo -> undo.kind() == Undo.Kind.CHANGE);
+        selection.choice().point().undo().filter(undo -> undo.kind() == Undo.Kind.CHANGE);
     boolean found = false;
     try {
       found = changes.isPresent() ? state.addChanged(changes.get()) : state.search();
@@ -88,14 +102,15 @@ public final class StateBeforeDeletion implements Closeable {
   }
 
   /** Adds the selected keys that some revisions touched, and returns whether there is one. */
-  private boolean addChanged(Undo undo) throws IOException, InterruptedException {
+  private boolean addChanged(Undo undo) throws IOException {
     revision = undo.first() - 1;
     long last = undo.last().orElseThrow();
     for (DeletionScope scope : selection.deleted()) {
       // Across a gap, the log would show the changes of all its revisions as those of one.
-      backup.index().covering(undo.first()).requireKept(scope.range());
-      backup.index().covering(last).requireKept(scope.range());
-      backup.walk(
+      log.index().covering(undo.first()).requireKept(scope.range());
+      log.index().covering(last).requireKept(scope.range());
+      LogWalk.walk(
+          log,
           revision,
           last,
           scope,
@@ -114,112 +129,63 @@ public final class StateBeforeDeletion implements Closeable {
     return Longs.encode(row.getModRevision(), row.getValue().hashCode());
   }
 
-  /** Adds the keys whose deletion began in a burst. */
-  private void addDeleted(DeletionScope scope, DeletionWindow window, Burst burst)
-      throws IOException, InterruptedException {
-    Owned objects = new Owned(scope, new HashMap<>());
-    long[] end = {0};
-    window.visitDeletions(
-        burst,
-        event -> {
-          members.put(event.key(), Longs.encode(event.other()));
-          end[0] = Math.max(end[0], event.other());
-          if (scope.storage().isOwner(event.key())) {
-            objects.marks.put(event.key(), event.revision());
-          }
-        });
-    owned.add(objects);
-    if (end[0] <= burst.first()) {
-      return;
-    }
-    backup.walk(
-        burst.first() - 1,
-        end[0] - 1,
-        scope,
-        (row, key) -> {
-          if (!row.tombstone() && scope.contains(key)) {
-            Optional<Long> ends = members.get(key).map(member -> Longs.get(member, 0));
-            if (row.main() < ends.or(() -> objects.markOf(key)).orElse(0L)) {
-              overlay.put(row.keyValue());
-            }
-          }
-        });
-  }
-
-  private boolean search() throws IOException, InterruptedException {
-    DeletionFinder finder = new DeletionFinder(backup);
-    IdentityHashMap<DeletionScope, Long> points = new IdentityHashMap<>();
-    List<DeletionScope> done = new ArrayList<>();
+  /** Finds the deletion of each scope, and returns whether there is one. */
+  private boolean search() throws IOException {
+    DeletionFinder finder = new DeletionFinder(log);
     for (DeletionScope scope : selection.deleted()) {
+      Part part = new Part(scope, parts);
       Optional<Deletion> found =
-          finder.find(without(done, scope), selection.choice(), this::addDeleted);
+          finder.find(part.scope, selection.choice(), event -> addDeleted(part, event));
       if (found.isPresent()) {
         deletions.add(found.get());
-        points.put(scope, found.get().before());
-        done.add(scope);
-      } else if (selection.choice().undo().isEmpty()) {
+        part.point = found.get().before();
+        parts.add(part);
+      } else if (selection.choice().point().undo().isEmpty()) {
         present.add(scope);
       }
     }
-    present.addAll(selection.present());
     if (deletions.isEmpty()) {
       return false;
     }
     deletions.sort(Comparator.comparingLong(Deletion::before));
     revision = deletions.get(0).before();
+    present.addAll(selection.present());
     for (DeletionScope scope : present) {
-      points.put(scope, Math.min(selection.choice().upTo(), contents().newestRevision()));
+      Part part = new Part(scope, parts);
+      part.point = Math.min(selection.choice().upTo(), log.index().newestRevision());
+      parts.add(part);
     }
-    done.clear();
-    for (DeletionScope scope : selection.all()) {
-      if (points.containsKey(scope)) {
-        advance(without(done, scope), points.get(scope));
-        done.add(scope);
-      }
+    for (Part part : parts) {
+      long last = Math.max(part.point, part.end);
+      LogWalk.walk(log, revision, last, part.scope, (row, key) -> advance(part, row, key));
     }
     return true;
   }
 
-  /** A key belongs to the first scope that has it. */
-  private static DeletionScope without(List<DeletionScope> earlier, DeletionScope scope) {
-    List<DeletionScope> others = List.copyOf(earlier);
-    return scope.narrowedTo(key -> others.stream().noneMatch(other -> other.contains(key)));
+  private void addDeleted(Part part, Timeline.Event deletion) throws IOException {
+    members.put(deletion.key(), Longs.encode(deletion.other()));
+    part.end = Math.max(part.end, deletion.other() - 1);
+    if (part.scope.storage().isOwner(deletion.key())) {
+      part.marks.put(deletion.key(), deletion.revision());
+    }
   }
 
-  /** Brings a scope from the common revision to its own. */
-  private void advance(DeletionScope scope, long revision) throws IOException {
-    if (revision == revision()) {
+  /** Takes a change after the common revision, unless the deletion of its key had begun. */
+  private void advance(Part part, RevisionRecord row, ByteString key) throws IOException {
+    if (!part.scope.contains(key)) {
       return;
     }
-    BackupState later = contents().at(revision);
-    if (!scope.range().isSingle()) {
-      later.changesSince(
-          contents().at(revision()),
-          scope.range(),
-          scope::contains,
-          (before, after) -> replace(before.or(() -> after).orElseThrow().getKey(), after));
-    } else if (scope.contains(scope.range().start())) {
-      ByteString key = scope.range().start();
-      Optional<KeyValue> row = later.get(key).map(RevisionRecord::keyValue);
-      if (row.filter(kept -> kept.getModRevision() <= revision()).isEmpty()) {
-        replace(key, row);
-      }
-    }
-  }
-
-  private void replace(ByteString key, Optional<KeyValue> row) throws IOException {
-    if (overlay.replaces(key)) {
-      return; // It changed again during its deletion.
-    }
-    if (row.isPresent()) {
-      overlay.put(row.get());
-    } else {
+    Optional<Long> begun = members.get(key).map(member -> Longs.decode(member, 1)[0]);
+    if (row.tombstone() && row.main() <= part.point) {
       overlay.remove(key);
+    } else if (!row.tombstone()
+        && row.main() < begun.or(() -> part.markOf(key)).orElse(part.point + 1)) {
+      overlay.put(row.keyValue());
     }
   }
 
   public Lineage lineage() {
-    return backup.lineage();
+    return log.lineage();
   }
 
   /** The revision before the first deletion. */
@@ -230,12 +196,9 @@ public final class StateBeforeDeletion implements Closeable {
   /** Whether a key is in the set, or in a scope without a deletion, which has its newest state. */
   public boolean contains(ByteString key) throws IOException {
     return present.stream().anyMatch(scope -> scope.contains(key))
-        || (selection.deleted().stream().anyMatch(scope -> scope.contains(key)) && isMember(key));
-  }
-
-  private boolean isMember(ByteString key) throws IOException {
-    return members.get(key).isPresent()
-        || owned.stream().anyMatch(objects -> objects.markOf(key).isPresent());
+        || (selection.deleted().stream().anyMatch(scope -> scope.contains(key))
+            && (members.get(key).isPresent()
+                || parts.stream().anyMatch(part -> part.markOf(key).isPresent())));
   }
 
   public boolean isOfChanges() {
@@ -265,7 +228,7 @@ public final class StateBeforeDeletion implements Closeable {
   }
 
   public BackupContents contents() {
-    return backup.contents();
+    return log.contents();
   }
 
   /** The set, amid the other keys as they were at {@link #revision}. Valid until this is closed. */

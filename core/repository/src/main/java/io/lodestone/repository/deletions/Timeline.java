@@ -9,18 +9,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The writes and deletions of some keys, sorted by track and revision. The keys of a track can be
- * deleted together. Spills to disk. Confined to one thread.
- */
+/** The writes and deletions of some keys, by revision. Spills to disk. Confined to one thread. */
 final class Timeline implements AutoCloseable {
   static final long MEMORY_BYTES = 4 << 20;
 
+  /** Later than any revision. */
+  static final long END = Long.MAX_VALUE - 1;
+
   private static final List<Kind> KINDS = List.of(Kind.values());
-  private static final int PLACE_BYTES = 3 * Long.BYTES;
 
   private final SpillingMap events;
   private final SpillingMap times;
+
+  /** Successive events often share their revision. */
+  private Optional<LogTime> lastAsked = Optional.empty();
 
   /** Within a revision, events come in this order. */
   enum Kind {
@@ -31,44 +33,31 @@ final class Timeline implements AutoCloseable {
     /** The last change of a key before its deletion, which begins at {@code other}. */
     LAST_WRITE,
     CREATION,
-    UPDATE,
-    /** An update that may only report the status of a Kubernetes object. */
-    STATUS
+    UPDATE
   }
 
   /**
-   * Something that happened to a key. The last three fields concern only the beginning of a
-   * deletion.
+   * Something that happened to a key. The last four fields concern only the beginning of a
+   * deletion. Each is a revision, or 0 if the timeline has none.
    *
-   * @param recreated the revision that created the key again, or 0
-   * @param deletedAgain the revision at which its next deletion began, or 0
-   * @param hidden whether encryption at rest hides if the deletion began earlier or later
+   * @param deletedBefore where the deletion of the key's previous life began
+   * @param possibleMark an update that may have begun it, which encryption at rest hides
    */
   record Event(
-      long track,
       long revision,
       Kind kind,
       ByteString key,
       long other,
-      long recreated,
-      long deletedAgain,
-      boolean hidden) {
+      long created,
+      long deletedBefore,
+      long possibleMark,
+      long recreated) {
 
-    Event(long track, long revision, Kind kind, ByteString key, long other) {
-      this(track, revision, kind, key, other, 0, 0, false);
-    }
-
-    Event followedBy(long creation, long deletion) {
-      return new Event(track, revision, kind, key, other, creation, deletion, hidden);
-    }
-
-    /** Whether this deletion is the key's last one up to a revision. */
-    boolean isLastUpTo(long last) {
-      return deletedAgain == 0 || deletedAgain > last;
+    Event(long revision, Kind kind, ByteString key, long other) {
+      this(revision, kind, key, other, 0, 0, 0, 0);
     }
   }
 
-  @FunctionalInterface
   interface EventVisitor {
     void event(Event event) throws IOException;
   }
@@ -80,13 +69,16 @@ final class Timeline implements AutoCloseable {
 
   void put(Event event) throws IOException {
     events.put(
-        place(event.track, event.revision, event.kind, event.key),
-        Longs.encode(event.other, event.recreated, event.deletedAgain, event.hidden ? 1 : 0));
+        place(event.revision, event.kind, event.key),
+        Longs.encode(
+            event.other, event.created, event.deletedBefore, event.possibleMark, event.recreated));
   }
 
-  Optional<Event> deletion(long track, long revision, ByteString key) throws IOException {
-    ByteString place = place(track, revision, Kind.BEGIN, key);
-    return events.get(place).map(value -> decode(place, value));
+  /** Records that a key whose deletion began in one revision was created again in another. */
+  void recreated(ByteString key, long deleted, long created) throws IOException {
+    ByteString place = place(deleted, Kind.BEGIN, key);
+    ByteString others = events.get(place).orElseThrow().substring(0, 4 * Long.BYTES);
+    events.put(place, others.concat(Longs.encode(created)));
   }
 
   void put(LogTime time) throws IOException {
@@ -95,43 +87,43 @@ final class Timeline implements AutoCloseable {
 
   /** The time of a revision that has an event. */
   LogTime timeOf(long revision) throws IOException {
-    EntryCursor next = times.entries(new KeyRange(Longs.encode(revision), Longs.encode(-1)));
-    if (!next.next()) {
-      throw new IllegalStateException("revision " + revision + " has no time");
+    if (lastAsked.filter(time -> time.revision() == revision).isEmpty()) {
+      EntryCursor next = times.entries(new KeyRange(Longs.encode(revision), Longs.encode(-1)));
+      if (!next.next()) {
+        throw new IllegalStateException("revision " + revision + " has no time");
+      }
+      lastAsked = Optional.of(LogTime.decode(next.value()));
     }
-    return LogTime.decode(next.value());
+    return lastAsked.orElseThrow();
   }
 
-  /** Visits the events of a track with revisions in {@code [first, last]}. */
-  void visit(long track, long first, long last, EventVisitor visitor) throws IOException {
-    visit(new KeyRange(Longs.encode(track, first), Longs.encode(track, last + 1)), visitor);
-  }
-
-  void visitAll(EventVisitor visitor) throws IOException {
-    visit(KeyRange.all(), visitor);
-  }
-
-  private void visit(KeyRange range, EventVisitor visitor) throws IOException {
+  /** Visits the events with revisions in {@code [first, last]}. */
+  void visit(long first, long last, EventVisitor visitor) throws IOException {
+    KeyRange range = new KeyRange(Longs.encode(first), Longs.encode(last + 1));
     for (EntryCursor entry = events.entries(range); entry.next(); ) {
-      visitor.event(decode(entry.key(), entry.value()));
+      long[] at = Longs.decode(entry.key(), 2);
+      long[] more = Longs.decode(entry.value(), 5);
+      Kind kind = KINDS.get((int) at[1]);
+      ByteString key = ByteString.copyFrom(entry.key().substring(2 * Long.BYTES).toByteArray());
+      visitor.event(new Event(at[0], kind, key, more[0], more[1], more[2], more[3], more[4]));
     }
   }
 
-  private static ByteString place(long track, long revision, Kind kind, ByteString key) {
-    return ByteString.copyFrom(
-        Longs.encode(track, revision, KINDS.indexOf(kind)).concat(key).toByteArray());
+  /** Visits the deletions that begin in {@code [first, last]}. */
+  void visitDeletions(long first, long last, EventVisitor visitor) throws IOException {
+    visit(
+        first,
+        last,
+        event -> {
+          if (event.kind == Kind.BEGIN) {
+            visitor.event(event);
+          }
+        });
   }
 
-  private static Event decode(ByteString place, ByteString value) {
-    return new Event(
-        Longs.get(place, 0),
-        Longs.get(place, 1),
-        KINDS.get((int) Longs.get(place, 2)),
-        place.substring(PLACE_BYTES),
-        Longs.get(value, 0),
-        Longs.get(value, 1),
-        Longs.get(value, 2),
-        Longs.get(value, 3) == 1);
+  private static ByteString place(long revision, Kind kind, ByteString key) {
+    return ByteString.copyFrom(
+        Longs.encode(revision, KINDS.indexOf(kind)).concat(key).toByteArray());
   }
 
   @Override

@@ -9,85 +9,71 @@ import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Turns the changes of a scope into a {@link Timeline}. A key's deletion begins with the first of
  * these: the mark of its namespace or CRD, its own mark, and its tombstone. Confined to one thread.
  */
 final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
+  final OwnerMarks owners;
+
   private final DeletionScope scope;
   private final ObjectStorage storage;
   private final boolean countsRoutine;
-  private final Tracks tracks;
   private final Timeline timeline;
-  private final OwnerMarks owners;
   private final SpillingMap lives;
-  private final NavigableMap<Long, Long> gaps = new TreeMap<>();
 
   private Optional<LogTime> start = Optional.empty();
-  private LogTime now;
+  private LogTime now = LogTime.of(0, Instant.EPOCH);
   private boolean needsTime;
-  private long lastUnseenMark;
   private long lastOpenMark;
 
-  /** Chooses the track of a key, given the namespace or CRD with which it is deleted. */
-  @FunctionalInterface
-  interface Tracks {
-    Tracks ONE = (key, owner) -> 0;
-
-    long of(ByteString key, Optional<ByteString> owner);
-  }
+  /** The last revision with a namespace or CRD that may have been marked before the start. */
+  private long lastUnseenMark;
 
   /** What is known of a key since its creation. A revision of 0 means never, or not seen. */
   private static final class Life {
+    long created;
     long lastPut;
     long lastWrite;
     long begin;
     boolean leased;
-    boolean hidden;
 
-    /** The key's last deletion, which may be that of an earlier life. */
-    long deletionTrack;
+    /** The last update, if it is encrypted. */
+    long possibleMark;
 
-    long deletionBegin;
+    /** Where the deletion of the key's previous life began. */
+    long deletedBefore;
 
     ByteString encode() {
       return Longs.encode(
-          lastPut, lastWrite, begin, leased ? 1 : 0, hidden ? 1 : 0, deletionTrack, deletionBegin);
+          created, lastPut, lastWrite, begin, leased ? 1 : 0, possibleMark, deletedBefore);
     }
 
     static Life decode(ByteString bytes) {
+      long[] fields = Longs.decode(bytes, 7);
       Life life = new Life();
-      life.lastPut = Longs.get(bytes, 0);
-      life.lastWrite = Longs.get(bytes, 1);
-      life.begin = Longs.get(bytes, 2);
-      life.leased = Longs.get(bytes, 3) == 1;
-      life.hidden = Longs.get(bytes, 4) == 1;
-      life.deletionTrack = Longs.get(bytes, 5);
-      life.deletionBegin = Longs.get(bytes, 6);
+      life.created = fields[0];
+      life.lastPut = fields[1];
+      life.lastWrite = fields[2];
+      life.begin = fields[3];
+      life.leased = fields[4] == 1;
+      life.possibleMark = fields[5];
+      life.deletedBefore = fields[6];
       return life;
     }
   }
 
-  TimelineWriter(
-      DeletionScope scope, boolean countsRoutine, Tracks tracks, Timeline timeline, Path spool) {
+  TimelineWriter(DeletionScope scope, boolean countsRoutine, Timeline timeline, Path spool) {
     this.scope = scope;
     this.storage = scope.storage();
     this.countsRoutine = countsRoutine;
-    this.tracks = tracks;
     this.timeline = timeline;
     this.owners = new OwnerMarks(storage);
     this.lives = new SpillingMap(spool, Timeline.MEMORY_BYTES);
-    this.now = LogTime.of(0, Instant.EPOCH);
-  }
-
-  /** The time of the first revision that was read. */
-  LogTime start() {
-    return start.orElse(now);
   }
 
   /** The time of the last revision that was read. */
@@ -95,24 +81,18 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
     return now;
   }
 
-  /** The last revision that may have marked a namespace or CRD without an event to show it. */
+  /**
+   * The last update of a namespace or CRD for which only later revisions can show what it has
+   * deleted: it is encrypted, or the scope has only the objects that go later.
+   */
   long lastOpenMark() {
     return lastOpenMark;
   }
 
-  /** The last revision with a namespace or CRD that may have been marked before the start. */
-  long lastUnseenMark() {
-    return lastUnseenMark;
-  }
-
-  /** If the revisions right after this one were not captured, returns the next one that was. */
-  Optional<Long> gapAfter(long revision) {
-    return Optional.ofNullable(gaps.get(revision));
-  }
-
-  @Override
-  public void gap(long last, long resumesAt) {
-    gaps.put(last, resumesAt);
+  /** Whether the revisions that were read have a burst's beginning, and some time before it. */
+  boolean hasLeadUpTo(Burst burst, Duration margin) {
+    return lastUnseenMark < burst.first
+        && burst.start.since(start.orElse(now)).compareTo(margin) >= 0;
   }
 
   @Override
@@ -140,19 +120,13 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
       mark = owners.changed(row, key);
     } else if (row.tombstone()) {
       mark = owners.removed(key);
-    } else {
-      owners.updated(row, key);
-      if (storage
-          .timestamps(row.keyValue())
-          .map(stamps -> stamps.deletedSeconds().isPresent() && !scope.contains(key))
-          .orElse(true)) {
-        lastOpenMark = row.main();
-      }
+    } else if (owners.updated(row, key).filter(one -> one.isHidden() || !selected).isPresent()) {
+      lastOpenMark = row.main();
     }
     if (selected) {
       Life life = lives.get(key).map(Life::decode).orElseGet(Life::new);
       if (row.tombstone()) {
-        removed(key, row.main(), life, mark);
+        life = removed(key, row.main(), life, mark);
       } else {
         written(key, row, life, mark);
       }
@@ -168,35 +142,36 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
     Optional<ObjectTimestamps> stamps = isObject ? storage.timestamps(value) : Optional.empty();
     Optional<Long> markedSeconds = stamps.flatMap(ObjectTimestamps::deletedSeconds);
     if (isNew) {
-      follow(key, life, row.main(), 0);
+      life.created = row.main();
+      if (life.deletedBefore > 0) {
+        timeline.recreated(key, life.deletedBefore, row.main());
+      }
     }
     if (markedSeconds.isPresent() || (isObject && storage.isUninstalledRelease(value))) {
-      if (life.lastPut == 0 && storage.isOwner(key) && markedSeconds.isPresent()) {
-        noteIfMarkedBeforeStart(markedSeconds.get(), row.main());
+      if (life.lastPut == 0 && storage.isOwner(key) && mayPrecedeStart(markedSeconds)) {
+        lastUnseenMark = row.main();
       }
-      life.hidden = false;
+      life.possibleMark = 0;
       begin(key, row.main(), life, mark);
     } else if (mark.filter(known -> !known.isHidden()).isEmpty()) {
       life.begin = 0;
       life.leased = value.getLease() != 0;
-      life.hidden = isObject && stamps.isEmpty() && !isNew;
-      Kind kind =
-          isNew ? Kind.CREATION : storage.holdsOnlyUserData(key) ? Kind.UPDATE : Kind.STATUS;
-      life.lastWrite = kind == Kind.STATUS ? life.lastWrite : row.main();
+      life.possibleMark = isObject && !isNew && storage.isEncrypted(value) ? row.main() : 0;
+      life.lastWrite = isNew || storage.holdsOnlyUserData(key) ? row.main() : life.lastWrite;
       if (countsRoutine || !life.leased) {
-        timeline.put(new Event(tracks.of(key, Optional.empty()), row.main(), kind, key, 0));
+        timeline.put(new Event(row.main(), isNew ? Kind.CREATION : Kind.UPDATE, key, 0));
       }
     }
     life.lastPut = row.main();
   }
 
-  private void noteIfMarkedBeforeStart(long markedSeconds, long revision) {
-    if (start.isEmpty() || markedSeconds <= start().written().getEpochSecond()) {
-      lastUnseenMark = revision;
-    }
+  private boolean mayPrecedeStart(Optional<Long> seconds) {
+    long began = start.map(time -> time.written().getEpochSecond()).orElse(Long.MAX_VALUE);
+    return seconds.filter(marked -> marked <= began).isPresent();
   }
 
-  private void removed(ByteString key, long revision, Life life, Optional<Mark> mark)
+  /** Returns the key's next life. */
+  private Life removed(ByteString key, long revision, Life life, Optional<Mark> mark)
       throws IOException {
     if (life.lastPut == 0 && storage.isOwner(key)) {
       lastUnseenMark = revision;
@@ -204,14 +179,12 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
     if (countsRoutine || !life.leased) {
       begin(key, revision, life, mark);
       if (life.begin < revision) {
-        timeline.put(new Event(life.deletionTrack, revision, Kind.END, key, life.begin));
+        timeline.put(new Event(revision, Kind.END, key, life.begin));
       }
     }
-    life.lastPut = 0;
-    life.lastWrite = 0;
-    life.begin = 0;
-    life.leased = false;
-    life.hidden = false;
+    Life next = new Life();
+    next.deletedBefore = life.begin;
+    return next;
   }
 
   private void begin(ByteString key, long revision, Life life, Optional<Mark> mark)
@@ -220,28 +193,15 @@ final class TimelineWriter implements LogWalk.Visitor, AutoCloseable {
       return;
     }
     life.begin = mark.map(Mark::revision).orElse(revision);
-    follow(key, life, 0, life.begin);
-    long track = tracks.of(key, mark.map(Mark::owner));
     boolean guessed = mark.filter(Mark::isHidden).isPresent();
     // A guess must not cost an object its last change.
-    long lastStateEnds = guessed && !storage.isOwner(key) ? revision : life.begin;
-    boolean hidden = guessed || (life.hidden && mark.isEmpty());
-    timeline.put(new Event(track, life.begin, Kind.BEGIN, key, lastStateEnds, 0, 0, hidden));
+    long stateEnds = guessed && !storage.isOwner(key) ? revision : life.begin;
+    long possible = guessed ? life.begin : mark.isEmpty() ? life.possibleMark : 0;
+    timeline.put(
+        new Event(
+            life.begin, Kind.BEGIN, key, stateEnds, life.created, life.deletedBefore, possible, 0));
     if (life.lastWrite > 0 && life.lastWrite < life.begin) {
-      timeline.put(new Event(track, life.lastWrite, Kind.LAST_WRITE, key, life.begin));
-    }
-    life.deletionTrack = track;
-    life.deletionBegin = life.begin;
-  }
-
-  /** Records in a key's last deletion that it was created again, or deleted again. */
-  private void follow(ByteString key, Life life, long creation, long deletion) throws IOException {
-    Optional<Event> last =
-        life.deletionBegin == 0
-            ? Optional.empty()
-            : timeline.deletion(life.deletionTrack, life.deletionBegin, key);
-    if (last.isPresent()) {
-      timeline.put(last.get().followedBy(Math.max(creation, last.get().recreated()), deletion));
+      timeline.put(new Event(life.lastWrite, Kind.LAST_WRITE, key, life.begin));
     }
   }
 

@@ -1,12 +1,12 @@
 /**
- * Finds deletions in a backup. Start at {@code DeletionFinder}, the one place that says when
- * something was deleted: {@code LogWalk} reads the log, {@code TimelineWriter} finds where the
- * deletion of each key began, and {@code Bursts} decides which belong together.
+ * Finds deletions in a backup. {@code DeletionLog} reads some revisions into a {@code
+ * DeletionWindow}: {@code TimelineWriter} finds where the deletion of each key began, and {@code
+ * Bursts} decides which belong together. From these bursts, {@code DeletionFinder} answers for
+ * selected keys, and {@code DeletionHistory} for a whole cluster.
  *
- * <p>Whether a deletion deserves an alarm is another, approximate question. {@code DeclineTracker}
- * finds groups of keys that shrink, and {@code DeletionJudge} decides whether they count. An agent
- * feeds them live changes, and {@code DeletionHistory} a backup. Both then ask the finder for the
- * point.
+ * <p>An agent cannot wait for the log to notice a deletion. Its {@code DeclineTracker} follows live
+ * changes, and {@code DeletionJudge} decides what deserves an alarm. The point to restore then
+ * comes from the log too.
  */
 @NullMarked
 package io.lodestone.repository.deletions;

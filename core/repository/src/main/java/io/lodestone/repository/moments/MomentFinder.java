@@ -38,7 +38,7 @@ public final class MomentFinder {
   }
 
   /** The newest point, then the others, the latest first. */
-  public List<RecoveryMoment> all() throws IOException, InterruptedException {
+  public List<RecoveryMoment> all() throws IOException {
     List<RecoveryMoment> moments = new ArrayList<>(losses());
     moments.addAll(massDeletions());
     for (Lineage lineage : ancestry()) {
@@ -92,11 +92,11 @@ public final class MomentFinder {
   }
 
   /** The last mass deletion and some before it, oldest first. */
-  private List<RecoveryMoment> massDeletions() throws IOException, InterruptedException {
+  private List<RecoveryMoment> massDeletions() throws IOException {
     for (Lineage lineage : ancestry()) {
-      List<DeletionHistory.Found> found = new DeletionHistory(repository, lineage).find(0);
+      List<DeletionIncident> found = new DeletionHistory(repository, lineage).list();
       if (!found.isEmpty()) {
-        return found.stream().map(one -> moment(lineage, one.incident())).toList();
+        return found.stream().map(one -> moment(lineage, one)).toList();
       }
     }
     return List.of();
@@ -108,16 +108,11 @@ public final class MomentFinder {
    *
    * @param doubts receives what the backup does not show of its start
    */
-  public Optional<RecoveryMoment> lastMassDeletion(Consumer<String> doubts)
-      throws IOException, InterruptedException {
+  public Optional<RecoveryMoment> lastMassDeletion(Consumer<String> doubts) throws IOException {
     for (Lineage lineage : ancestry()) {
-      DeletionHistory history = new DeletionHistory(repository, lineage);
-      List<DeletionHistory.Found> found = history.find(0);
-      if (!found.isEmpty()) {
-        history.requireOneMeaning(found);
-        DeletionHistory.Found last = found.get(found.size() - 1);
-        last.doubts().forEach(doubts);
-        return Optional.of(moment(lineage, last.incident()));
+      Optional<DeletionIncident> last = new DeletionHistory(repository, lineage).last(doubts);
+      if (last.isPresent()) {
+        return Optional.of(moment(lineage, last.get()));
       }
     }
     return Optional.empty();

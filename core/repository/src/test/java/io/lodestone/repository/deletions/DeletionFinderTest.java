@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,9 @@ final class DeletionFinderTest {
   private static final String SHOP = "/registry/namespaces/shop";
   private static final String SETTINGS = "/registry/configmaps/shop/";
   private static final String ENCRYPTED = "k8s:enc:aescbc:v1:key1:";
+  private static final DeletionChoice LAST_LARGE =
+      DeletionChoice.of(RecoveryTarget.beforeLast(RecoveryTarget.Incident.MASS_DELETION))
+          .orElseThrow();
   private static final DeletionScope ROUTES = DeletionScope.ofPrefixes(List.of(bytes("/routes/")));
   private static final DeletionScope NAMESPACE =
       new DeletionScope(
@@ -293,7 +297,7 @@ final class DeletionFinderTest {
     }
     churn(2000, 100);
 
-    Answer found = find(ROUTES, DeletionChoice.LAST_LARGE);
+    Answer found = find(ROUTES, LAST_LARGE);
 
     assertThat(found.keys.keySet()).filteredOn(key -> !key.contains("temporary")).hasSize(40);
     // Number 99 went right before the loop, and those from 1000 on during it.
@@ -310,7 +314,7 @@ final class DeletionFinderTest {
     long small = log.revision();
     log.delete("/routes/29");
 
-    Deletion large = find(ROUTES, DeletionChoice.LAST_LARGE).deletion;
+    Deletion large = find(ROUTES, LAST_LARGE).deletion;
 
     assertThat(large.before()).isEqualTo(mass);
     assertThat(large.doubts()).singleElement().asString().contains("deleted later", "/routes/29");
@@ -326,13 +330,13 @@ final class DeletionFinderTest {
     deleteAll("/routes/", 0, 30);
     log.pass(60);
     putAll("/routes/", 30);
-    assertThat(find(ROUTES, DeletionChoice.LAST_LARGE).deletion.before()).isEqualTo(first);
+    assertThat(find(ROUTES, LAST_LARGE).deletion.before()).isEqualTo(first);
     assertThat(recent()).isEmpty();
 
     long second = log.revision();
     deleteAll("/routes/", 0, 4);
 
-    assertThat(find(ROUTES, DeletionChoice.LAST_LARGE).deletion.before()).isEqualTo(second);
+    assertThat(find(ROUTES, LAST_LARGE).deletion.before()).isEqualTo(second);
   }
 
   @Test
@@ -448,14 +452,13 @@ final class DeletionFinderTest {
     log.delete("/routes/41");
     Undo mistake = Undo.ofDeletions(first + 25, first + 34);
 
-    for (DeletionChoice vague :
-        List.of(DeletionChoice.LAST, DeletionChoice.LAST_LARGE, DeletionChoice.UNNAMED)) {
+    for (DeletionChoice vague : List.of(DeletionChoice.LAST, LAST_LARGE, DeletionChoice.UNNAMED)) {
       assertThat(candidates(() -> find(ROUTES, vague)))
           .contains(mistake.toString(), Undo.ofDeletions(first, first + 24).toString());
     }
     assertThat(recent())
         .containsExactly("/routes/41", "10 keys below /routes/", "25 keys below /routes/");
-    assertThat(find(ROUTES, DeletionChoice.of(mistake)).keys)
+    assertThat(find(ROUTES, named(mistake)).keys)
         .hasSize(10)
         .containsKeys("/routes/25", "/routes/34");
   }
@@ -479,11 +482,11 @@ final class DeletionFinderTest {
     log.putObject("/registry/pods/shop/slow", false);
     log.putObject(SHOP, true);
     Undo undo = Undo.ofDeletions(log.revision(), log.revision());
-    Map<String, String> atOnce = find(NAMESPACE, DeletionChoice.of(undo)).keys;
+    Map<String, String> atOnce = find(NAMESPACE, named(undo)).keys;
     log.delete("/registry/pods/shop/slow");
     deleteShop(0, 2);
 
-    assertThat(atOnce).hasSize(5).isEqualTo(find(NAMESPACE, DeletionChoice.of(undo)).keys);
+    assertThat(atOnce).hasSize(5).isEqualTo(find(NAMESPACE, named(undo)).keys);
     assertThat(atOnce.values()).noneMatch(value -> value.contains("deletionTimestamp"));
   }
 
@@ -519,24 +522,7 @@ final class DeletionFinderTest {
   @Test
   void findsDeletionAfterDamagedObject() throws Exception {
     putAll("/routes/", 30);
-    log.catchUp();
-    List<Path> known = files();
-    for (int i = 0; i < 50; i++) {
-      log.put("/old/" + i, UUID.randomUUID().toString());
-    }
-    log.catchUp();
-    Path object =
-        files().stream()
-            .filter(file -> !known.contains(file))
-            .max(Comparator.comparingLong(file -> file.toFile().length()))
-            .orElseThrow();
-    log.put("/old/after", "");
-    log.catchUp();
-    log.base(Reason.REQUESTED);
-    byte[] bytes = Files.readAllBytes(object);
-    bytes[bytes.length / 2] ^= 1;
-    Files.delete(object);
-    Files.write(object, bytes);
+    loseInDamagedObject(0);
 
     assertThatThrownBy(() -> find(ROUTES)).isInstanceOf(CorruptDataException.class);
 
@@ -550,6 +536,117 @@ final class DeletionFinderTest {
     assertThat(contents.loggedChanges(KeyRange.all(), 1, log.revision(), version -> {})).isFalse();
     assertThat(contents.loggedChanges(KeyRange.all(), before, log.revision(), version -> {}))
         .isTrue();
+  }
+
+  @Test
+  void refusesPhraseForDeletionThatBeganInDamagedObject() throws Exception {
+    putAll("/routes/", 50);
+    loseInDamagedObject(10);
+    Undo rest = Undo.ofDeletions(log.revision() + 1, log.revision() + 40);
+    deleteAll("/routes/", 10, 50);
+
+    assertThat(candidates(() -> find(ROUTES))).containsExactly(rest.toString());
+    assertThat(candidates(this::wholeCluster)).containsExactly("" + (rest.first() - 1));
+    assertThat(find(ROUTES, named(rest)).keys).hasSize(40);
+  }
+
+  @Test
+  void listsRevisionsIfEncryptedObjectsMayHaveWaitedForFinalizers() throws Exception {
+    for (int i = 0; i < 30; i++) {
+      log.put(SETTINGS + i, ENCRYPTED);
+    }
+    long intact = log.revision();
+    for (int i = 0; i < 30; i++) {
+      log.put(SETTINGS + i, ENCRYPTED + "marked");
+    }
+    log.pass(3600);
+    long marked = log.revision();
+    deleteAll(SETTINGS, 0, 30);
+
+    assertThat(candidates(this::wholeCluster)).containsExactly("" + marked, "" + intact);
+  }
+
+  @Test
+  void judgesEachDeletionByTheSizeThatItsGroupHadThen() throws Exception {
+    putAll("/queue/", 30);
+    long before = log.revision();
+    deleteAll("/queue/", 0, 30);
+    log.pass(3600);
+    putAll("/queue/", 400);
+    for (int batch = 0; batch < 3; batch++) {
+      deleteAll("/queue/", 30 * batch, 30 * batch + 30);
+      log.pass(60);
+    }
+
+    assertThat(wholeCluster()).isEqualTo(before);
+  }
+
+  @Test
+  void listsEarlierDeletionIfTheLastObjectsMayComeAndGo() throws Exception {
+    String handles = "/registry/crd.projectcalico.org/ipamhandles/";
+    putAll(SETTINGS, 30);
+    putAll(handles, 100);
+    long mistake = log.revision();
+    deleteAll(SETTINGS, 0, 30);
+    log.pass(3600);
+    long routine = log.revision();
+    deleteAll(handles, 0, 40);
+
+    assertThat(candidates(this::wholeCluster)).containsExactly("" + routine, "" + mistake);
+  }
+
+  @Test
+  void passesOverOldLeasesThatEndForWholeCluster() throws Exception {
+    putAll("/routes/", 30);
+    for (int i = 0; i < 40; i++) {
+      log.put("/services/" + i, bytes("up"), 5);
+    }
+    writeElsewhere(50_000);
+    log.pass(3600);
+    long before = log.revision();
+    deleteAll("/routes/", 0, 30);
+    log.pass(3600);
+    deleteAll("/services/", 0, 40);
+
+    assertThat(wholeCluster()).isEqualTo(before);
+  }
+
+  @Test
+  void takesManySmallFoldersAsOneMassDeletion() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      putAll("/tenant" + i + "/", 3);
+    }
+    long before = log.revision();
+    for (int i = 0; i < 10; i++) {
+      deleteAll("/tenant" + i + "/", 0, 3);
+    }
+
+    assertThat(wholeCluster()).isEqualTo(before);
+  }
+
+  @Test
+  void leavesOutKeyThatWasDeletedBeforeTheOthersLastChange() throws Exception {
+    putAll("/routes/", 8);
+    log.delete("/routes/0");
+    log.put("/routes/1", "changed");
+    deleteAll("/routes/", 1, 8);
+
+    assertThat(find(ROUTES).keys).hasSize(7).containsEntry("/routes/1", "changed");
+  }
+
+  @Test
+  @Tag("slow")
+  void findsLargeDeletionBehindVeryManySmallOnes() throws Exception {
+    putAll("/routes/", 30);
+    long before = log.revision();
+    deleteAll("/routes/", 0, 30);
+    log.pass(600);
+    for (int i = 0; i < 31_000; i++) {
+      log.put("/routes/lock", "");
+      log.delete("/routes/lock");
+    }
+
+    assertThat(find(ROUTES, LAST_LARGE).deletion.before()).isEqualTo(before);
   }
 
   @Test
@@ -579,8 +676,35 @@ final class DeletionFinderTest {
         .isTrue();
   }
 
+  /** Deletes the first routes in an object of the log, takes a base, and damages that object. */
+  private void loseInDamagedObject(int routes) throws Exception {
+    log.catchUp();
+    List<Path> known = files();
+    for (int i = 0; i < 50; i++) {
+      log.put("/old/" + i, UUID.randomUUID().toString());
+    }
+    deleteAll("/routes/", 0, routes);
+    log.catchUp();
+    Path object =
+        files().stream()
+            .filter(file -> !known.contains(file))
+            .max(Comparator.comparingLong(file -> file.toFile().length()))
+            .orElseThrow();
+    log.put("/old/after", "");
+    log.catchUp();
+    log.base(Reason.REQUESTED);
+    byte[] bytes = Files.readAllBytes(object);
+    bytes[bytes.length / 2] ^= 1;
+    Files.delete(object);
+    Files.write(object, bytes);
+  }
+
+  private static DeletionChoice named(Undo undo) {
+    return DeletionChoice.of(RecoveryTarget.of(undo)).orElseThrow();
+  }
+
   private static DeletionChoice after(long revision) {
-    return DeletionChoice.of(Undo.ofDeletionFrom(revision + 1));
+    return named(Undo.ofDeletionFrom(revision + 1));
   }
 
   private List<Path> files() throws IOException {

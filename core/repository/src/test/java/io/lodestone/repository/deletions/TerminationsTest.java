@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tells the age of a namespace from its stored object. */
-final class ShortLivedNamespacesTest {
+final class TerminationsTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("/registry/namespaces/shop");
   private static final KeyGroup SHOP =
       new KeyGroup(KeyGroup.Kind.NAMESPACE, ByteString.copyFromUtf8("shop"), KeyGroup.REGISTRY);
@@ -37,23 +37,16 @@ final class ShortLivedNamespacesTest {
         .concat(nested(2, nested(1, time(8, CREATED).concat(moreMetadata))));
   }
 
-  private static boolean isShortLived(ByteString value, boolean hasRecentRevision) {
-    ObservedTimes times = new ObservedTimes();
-    times.add(3, Instant.EPOCH);
-    ShortLivedNamespaces namespaces = new ShortLivedNamespaces(times);
-    KeyValue update =
-        KeyValue.newBuilder()
-            .setKey(KEY)
-            .setCreateRevision(hasRecentRevision ? 4 : 3)
-            .setVersion(2)
-            .setValue(value)
-            .build();
-    namespaces.changed(SHOP, RevisionRecord.put(new Revision(5, 0), update), Instant.EPOCH);
-    return namespaces.isTerminating(SHOP, Instant.EPOCH);
+  private static boolean isShortLived(ByteString value, boolean wasSeenToAppear) {
+    Terminations namespaces = new Terminations();
+    KeyValue row = KeyValue.newBuilder().setKey(KEY).setVersion(2).setValue(value).build();
+    Instant appeared = wasSeenToAppear ? Instant.EPOCH : Instant.MIN;
+    namespaces.changed(SHOP, RevisionRecord.put(new Revision(5, 0), row), appeared, Instant.EPOCH);
+    return namespaces.of(SHOP, Instant.EPOCH).filter(one -> one.isShortLived()).isPresent();
   }
 
   @Test
-  void prefersTimestampsToCreateRevision() {
+  void prefersTimestampsToObservedAge() {
     assertThat(isShortLived(namespace(time(9, CREATED + 86_399)), false)).isTrue();
     assertThat(isShortLived(namespace(time(9, CREATED + 86_400)), true)).isFalse();
   }
@@ -64,7 +57,7 @@ final class ShortLivedNamespacesTest {
   }
 
   @Test
-  void usesCreateRevisionOfEncryptedObject() {
+  void usesObservedAgeOfEncryptedObject() {
     ByteString encrypted = ByteString.copyFromUtf8("k8s:enc:aescbc:v1:key1:...");
     assertThat(isShortLived(encrypted, true)).isTrue();
     assertThat(isShortLived(encrypted, false)).isFalse();

@@ -1,0 +1,126 @@
+package io.lodestone.repository.deletions;
+
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.deletions.Bursts.Grouping;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The log of one lineage, which a search for deletions reads in windows.
+ *
+ * @param spool the folder for temporary files
+ * @param objectsAhead how many parts of about 8 MiB are read ahead
+ */
+record DeletionLog(
+    Repository repository,
+    Lineage lineage,
+    RecoveryPointIndex index,
+    BackupContents contents,
+    Path spool,
+    int objectsAhead) {
+  static final int OBJECTS_AHEAD = 4;
+  static final long FIRST_WINDOW = 20_000;
+  static final int WINDOW_GROWTH = 8;
+
+  /** Chooses among a window's deletions; empty if there is none, or if it must read further. */
+  interface Search<T> {
+    Optional<T> in(DeletionWindow window, boolean isWhole) throws IOException;
+  }
+
+  static DeletionLog open(Repository repository, Lineage lineage, Path spool, int objectsAhead)
+      throws IOException {
+    RecoveryPointIndex index = repository.source(lineage).recoveryPoints();
+    BackupContents contents = repository.contents(lineage, spool);
+    return new DeletionLog(repository, lineage, index, contents, spool, objectsAhead);
+  }
+
+  /**
+   * Reads the revisions in {@code (after, last]}. If it meets damage, it starts again at the next
+   * base, unless that is later than {@code latestStart}. The caller closes the result.
+   */
+  DeletionWindow read(
+      DeletionScope scope, Grouping grouping, long after, long latestStart, long last)
+      throws IOException {
+    DeletionWindow window = new DeletionWindow(this, scope, grouping, after);
+    try {
+      LogWalk.walk(this, after, last, scope, window.writer);
+      return window;
+    } catch (LodestoneException e) {
+      window.close();
+      Damage damage = Damage.orRethrow(e);
+      long reached = Math.max(after, window.writer.now().revision());
+      long next =
+          index.recoverable().stream()
+              .mapToLong(range -> range.base().state().revision())
+              .filter(base -> base > after && base >= reached && base <= latestStart)
+              .min()
+              .orElseThrow(() -> e);
+      DeletionWindow later = read(scope, grouping, next, latestStart, last);
+      later.breakBefore = Optional.of(new DeletionWindow.Break(damage, reached));
+      return later;
+    } catch (IOException | RuntimeException e) {
+      window.close();
+      throw e;
+    }
+  }
+
+  /** Searches ever more of the newest revisions in {@code (floor, last]}, until it is sure. */
+  <T> Optional<T> searchBack(
+      DeletionScope scope, Grouping grouping, long floor, long last, Search<T> search)
+      throws IOException {
+    long earliest = before(last, Math.max(0, last - floor));
+    for (long size = FIRST_WINDOW; ; size *= WINDOW_GROWTH) {
+      boolean isWhole = 2 * size >= last - earliest;
+      long after = isWhole ? earliest : before(last, size);
+      try (DeletionWindow window = read(scope, grouping, after, last, last)) {
+        Optional<Damage> damage = window.breakBefore.map(DeletionWindow.Break::damage);
+        Optional<T> found = search.in(window, isWhole || damage.isPresent());
+        if (found.isEmpty() && damage.isPresent()) {
+          throw new CorruptDataException(
+              "the intact end of the log has no such deletion, and " + damage.get().message(),
+              "name a revision or a time at which the keys existed");
+        }
+        if (found.isPresent() || isWhole) {
+          return found;
+        }
+      }
+    }
+  }
+
+  /**
+   * Goes back from {@code last} by some revisions, but not across what retention has removed.
+   * Returns the last revision up to there that was captured.
+   */
+  long before(long last, long revisions) {
+    long earliest = last;
+    boolean continues = false;
+    for (RecoverableRange range : index.recoverable()) {
+      if (range.firstRevision() < last) {
+        earliest = continues ? Math.min(earliest, range.firstRevision()) : range.firstRevision();
+        continues = range.silentFrom().isEmpty() && range.cutBy().isEmpty();
+      }
+    }
+    long wanted = Math.max(earliest, last - revisions);
+    return index.recoverable().stream()
+        .filter(range -> range.firstRevision() <= wanted)
+        .mapToLong(range -> Math.min(wanted, range.end().revision()))
+        .max()
+        .orElseThrow();
+  }
+
+  /** If the revisions right after this one were not captured, returns the next one that was. */
+  Optional<Long> gapAfter(long revision) {
+    return index.recoverable().stream()
+        .map(RecoverableRange::firstRevision)
+        .filter(first -> first > revision && index.findCovering(revision + 1).isEmpty())
+        .min(Long::compare);
+  }
+}
