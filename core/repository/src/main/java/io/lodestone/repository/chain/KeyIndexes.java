@@ -1,12 +1,12 @@
 package io.lodestone.repository.chain;
 
-import io.lodestone.repository.format.ObjectBuffer;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.Extent;
 import io.lodestone.repository.format.IndexedBlock;
 import io.lodestone.repository.format.KeySearch;
+import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.RangedObject;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class FrameMemory {
-  static final int BLOCK_BYTES = 64 << 10;
+  /** Far smaller than a frame, so that little of each frame is left over. */
+  static final int BLOCK_BYTES = 8 << 10;
 
   private final Deque<byte[]> free = new ArrayDeque<>();
   private List<byte[]> used = new ArrayList<>();

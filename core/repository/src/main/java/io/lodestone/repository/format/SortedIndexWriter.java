@@ -7,11 +7,13 @@ import io.lodestone.repository.format.IndexedBlock.Place;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -26,14 +28,21 @@ public final class SortedIndexWriter {
   private static final int BUFFER_BYTES = 4 << 10;
 
   private final List<IndexedBlock> blocks = new ArrayList<>();
-  private final List<List<byte[]>> keysOfBlocks = new ArrayList<>();
+  private final List<byte[]> keysOfBlocks = new ArrayList<>();
   private long memoryBytes;
 
   /** Collects what an index says about one block, whose place is not known yet. */
   public static final class Block {
     private static final int KEY_OVERHEAD_BYTES = 24;
 
-    private final List<byte[]> keys = new ArrayList<>();
+    /**
+     * For each key, the length that it shares with the one before, that of the rest, and the rest.
+     * An array for each key would crowd the parts out of the young generation.
+     */
+    private final ByteArrayOutputStream keys = new ByteArrayOutputStream();
+
+    private byte[] lastKey = {};
+    private long records;
     private final TimeMarks times = new TimeMarks();
     private long firstRevision;
     private long lastRevision;
@@ -42,11 +51,9 @@ public final class SortedIndexWriter {
     /** Takes the block's next item. */
     public void add(StreamItem item) {
       if (item instanceof RevisionRecord record) {
-        firstRevision = keys.isEmpty() ? record.main() : firstRevision;
+        firstRevision = records == 0 ? record.main() : firstRevision;
         lastRevision = record.main();
-        byte[] key = SortedIndex.cut(record.key());
-        keys.add(key);
-        memoryBytes += KEY_OVERHEAD_BYTES + key.length;
+        add(SortedIndex.cut(record.key()));
       } else if (item instanceof Complete mark) {
         times.add(mark);
       }
@@ -54,13 +61,35 @@ public final class SortedIndexWriter {
 
     /** Takes all items of the block that follows this one. */
     public void append(Block next) {
-      firstRevision = keys.isEmpty() ? next.firstRevision : firstRevision;
+      firstRevision = records == 0 ? next.firstRevision : firstRevision;
       lastRevision = Math.max(lastRevision, next.lastRevision);
-      keys.addAll(next.keys);
+      forEachKey(next.keys.toByteArray(), this::add);
       next.times.marks().forEach(times::add);
-      memoryBytes += next.memoryBytes;
     }
 
+    private void add(byte[] key) {
+      int shared = Math.min(Byte.MAX_VALUE, Math.max(0, Arrays.mismatch(lastKey, key)));
+      int rest = key.length - shared;
+      keys.write(shared);
+      keys.write(rest >> Byte.SIZE);
+      keys.write(rest);
+      keys.write(key, shared, rest);
+      lastKey = key;
+      records++;
+      memoryBytes += KEY_OVERHEAD_BYTES + key.length;
+    }
+
+    private static void forEachKey(byte[] keys, Consumer<byte[]> action) {
+      byte[] key = {};
+      for (ByteBuffer in = ByteBuffer.wrap(keys); in.hasRemaining(); ) {
+        int shared = in.get();
+        key = Arrays.copyOf(key, shared + in.getShort());
+        in.get(key, shared, key.length - shared);
+        action.accept(key);
+      }
+    }
+
+    /** The memory that its keys take while they are sorted. */
     public long memoryBytes() {
       return memoryBytes;
     }
@@ -80,12 +109,8 @@ public final class SortedIndexWriter {
   public void add(Place place, Block block) {
     blocks.add(
         new IndexedBlock(
-            place,
-            block.keys.size(),
-            block.firstRevision,
-            block.lastRevision,
-            block.times.marks()));
-    keysOfBlocks.add(block.keys);
+            place, block.records, block.firstRevision, block.lastRevision, block.times.marks()));
+    keysOfBlocks.add(block.keys.toByteArray());
     memoryBytes += block.memoryBytes;
   }
 
@@ -135,9 +160,8 @@ public final class SortedIndexWriter {
   private List<Occurrence> sorted() {
     List<Occurrence> all = new ArrayList<>();
     for (int block = 0; block < blocks.size(); block++) {
-      for (byte[] key : keysOfBlocks.get(block)) {
-        all.add(new Occurrence(key, block));
-      }
+      int number = block;
+      Block.forEachKey(keysOfBlocks.get(block), key -> all.add(new Occurrence(key, number)));
     }
     all.sort((one, other) -> Arrays.compareUnsigned(one.key, other.key));
     return all;
