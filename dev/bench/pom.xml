@@ -33,6 +33,21 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-backup-agent</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-restore</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-learner-replica</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-server</artifactId>
       <version>${project.version}</version>
     </dependency>

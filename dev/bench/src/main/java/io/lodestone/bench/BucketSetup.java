@@ -89,6 +89,11 @@ final class BucketSetup implements AutoCloseable {
 
   void init(String repository) throws IOException, InterruptedException {
     run("init", repository, "--yes", "--endpoints", String.join(",", etcd.endpoints()));
+    completeSettings();
+  }
+
+  /** Adds a spool directory and a metrics port to what {@code init} has written. */
+  void completeSettings() throws IOException {
     editSettings(
         "(?m)^clusters:",
         "spool-directory: " + folder + "\nlisten: 127.0.0.1:" + metricsPort + "\nclusters:");
@@ -124,7 +129,7 @@ final class BucketSetup implements AutoCloseable {
         .build();
   }
 
-  private Map<String, String> environment() {
+  Map<String, String> environment() {
     return Map.of(
         "AWS_ACCESS_KEY_ID", bucket.accessKey(), "AWS_SECRET_ACCESS_KEY", bucket.secretKey());
   }

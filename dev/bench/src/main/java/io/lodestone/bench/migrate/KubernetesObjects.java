@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Random;
 
@@ -12,7 +13,7 @@ import java.util.Random;
  * runtime.Unknown} with the type and the object, whose metadata is real), and filling of about the
  * size that such objects have, half of it text that repeats. Immutable.
  */
-final class KubernetesObjects {
+public final class KubernetesObjects {
   static final int NODES = 1200;
   static final int PODS = 20_000;
   static final int SERVICES = 5000;
@@ -131,9 +132,29 @@ final class KubernetesObjects {
       String name,
       int bytes,
       Random random) {
-    ByteString type = message(1, text(apiVersion), 2, text(kind));
     ByteString metadata = message(1, text(name), 3, text(namespace));
-    ByteString object = message(1, metadata, 2, filling(bytes, random));
+    return put(key, apiVersion, kind, message(1, metadata, 2, filling(bytes, random)));
+  }
+
+  /** Returns an object that can be decoded whole, since its filling is an annotation. */
+  public static PutRequest annotated(
+      String key,
+      String apiVersion,
+      String kind,
+      String namespace,
+      String name,
+      int bytes,
+      Random random) {
+    byte[] noise = new byte[bytes / 4];
+    random.nextBytes(noise);
+    String note = HexFormat.of().formatHex(noise) + TEXT.repeat(bytes / 2 / TEXT.length());
+    ByteString annotation = message(1, text("note"), 2, text(note));
+    ByteString metadata = message(1, text(name), 3, text(namespace)).concat(field(12, annotation));
+    return put(key, apiVersion, kind, field(1, metadata));
+  }
+
+  private static PutRequest put(String key, String apiVersion, String kind, ByteString object) {
+    ByteString type = message(1, text(apiVersion), 2, text(kind));
     return PutRequest.newBuilder()
         .setKey(text(key))
         .setValue(MAGIC.concat(message(1, type, 2, object)))
@@ -145,9 +166,12 @@ final class KubernetesObjects {
   }
 
   private static ByteString message(int first, ByteString one, int second, ByteString other) {
+    return field(first, one).concat(field(second, other));
+  }
+
+  private static ByteString field(int number, ByteString value) {
     return UnknownFieldSet.newBuilder()
-        .addField(first, Field.newBuilder().addLengthDelimited(one).build())
-        .addField(second, Field.newBuilder().addLengthDelimited(other).build())
+        .addField(number, Field.newBuilder().addLengthDelimited(value).build())
         .build()
         .toByteString();
   }
