@@ -2,6 +2,8 @@ package io.lodestone.client;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
@@ -12,8 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
@@ -84,20 +88,32 @@ public final class LeaseReader {
     Endpoint member = cluster.lastAnswered();
     LeaseGrpc.LeaseFutureStub stub =
         LeaseGrpc.newFutureStub(cluster.channel(member))
-            .withDeadlineAfter(cluster.options().callTimeout())
             .withMaxInboundMessageSize(Channels.MAX_ANSWER_BYTES);
-    List<Future<LeaseTimeToLiveResponse>> calls = new ArrayList<>();
+    List<ListenableFuture<LeaseTimeToLiveResponse>> calls = new ArrayList<>();
     leases.forEach(lease -> calls.add(stub.leaseTimeToLive(request.apply(lease))));
+    awaitAll(calls);
     List<LeaseId> failed = new ArrayList<>();
     for (int i = 0; i < leases.size(); i++) {
       try {
         LeaseTimeToLiveResponse answer = calls.get(i).get();
         cluster.requireOwnAnswer(answer, member);
         answers.put(leases.get(i), answer);
-      } catch (ExecutionException | UnavailableException e) {
+      } catch (ExecutionException | CancellationException | UnavailableException e) {
         failed.add(leases.get(i)); // The caller repeats it, and reports a lasting failure.
       }
     }
     return failed;
+  }
+
+  /** Waits once for the whole batch, which saves a timer and a wake-up for each call. */
+  private void awaitAll(List<ListenableFuture<LeaseTimeToLiveResponse>> calls)
+      throws InterruptedException {
+    CountDownLatch open = new CountDownLatch(calls.size());
+    calls.forEach(call -> call.addListener(open::countDown, MoreExecutors.directExecutor()));
+    try {
+      boolean unused = open.await(cluster.options().callTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    } finally {
+      calls.forEach(call -> call.cancel(false));
+    }
   }
 }
