@@ -173,4 +173,18 @@ final class FailureMessagesTest {
         .containsPattern("hint: .*\\(--spool-dir\\)")
         .doesNotContain("temporary files");
   }
+
+  @Test
+  void saysWhatToDoWithDeadMemberBeforeMove() {
+    List<Integer> free = FreePorts.take(3);
+    String plan =
+        "migrate plan --by-members --user root --password secret --endpoints %s,127.0.0.1:%s"
+            + " --to-endpoints 127.0.0.1:%s --to-initial-cluster new=http://127.0.0.1:%s --dir %s";
+
+    assertThat(
+            errorOf(
+                plan.formatted(
+                    endpoint, free.get(0), free.get(1), free.get(2), folder.resolve("move"))))
+        .contains("127.0.0.1:" + free.get(0), "gone for good", "lodestone ctl member remove ID");
+  }
 }

@@ -121,6 +121,28 @@ final class InitCommandTest {
     }
   }
 
+  @Test
+  void backsUpMemberWithAutoTlsOnceVerificationIsOff() throws Exception {
+    try (SystemdMachine machine = new SystemdMachine(folder.resolve("host"), "host")) {
+      machine.unit(
+          "etcd",
+          """
+          Type=notify
+          ExecStart=/usr/local/bin/etcd --data-dir /var/lib/etcd --auto-tls \\
+            --listen-client-urls %1$s --advertise-client-urls %1$s \\
+            --listen-peer-urls http://127.0.0.1:%2$s
+          """
+              .formatted("https://127.0.0.1:" + ports.get(0), ports.get(1)));
+      machine.boot();
+      machine.run("systemctl start etcd");
+      String init = "lodestone init /var/lib/backups --etcd-binary none";
+
+      assertThat(machine.run(init + " 2>&1 || true")).contains("--insecure-skip-tls-verify");
+      assertThat(machine.run(init + " --insecure-skip-tls-verify 2>&1"))
+          .contains("restored it in a drill");
+    }
+  }
+
   private static boolean isBackedUpAfter(SystemdMachine machine, Instant time) throws Exception {
     JsonNode end =
         JsonMappers.plain()
