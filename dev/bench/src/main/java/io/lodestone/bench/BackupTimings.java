@@ -58,9 +58,10 @@ final class BackupTimings {
 
   /** Merges the log as an agent would have, had the log taken half an hour. */
   void questionsAfterMerging() throws Exception {
+    Duration second = Duration.ofMillis(Math.max(1, scene.logTime.toMillis() / 1_800));
     List<Duration> windows =
         CompactionLevels.DEFAULT.windows().stream()
-            .map(window -> scene.logTime.multipliedBy(window.toSeconds()).dividedBy(1_800))
+            .map(window -> second.multipliedBy(window.toSeconds()))
             .toList();
     try (Repository repository = scene.setup.open(BreadthScene.REPOSITORY)) {
       System.out.println(
