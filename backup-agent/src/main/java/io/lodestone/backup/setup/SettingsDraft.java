@@ -13,16 +13,13 @@ import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.machine.os.NamedPaths;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.settings.AgentSettings;
-import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.SecretSource;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -71,46 +68,43 @@ record SettingsDraft(
   }
 
   String toYaml() {
-    return SettingsWriter.draft(name, entry(keepsAgent ? agentFiles(List.of()) : List.of()));
+    return SettingsWriter.draft(name, entry(keepsAgent ? agentFiles() : List.of()));
   }
 
   /**
-   * Returns the text of existing settings with this cluster. An agent comes back on a bare machine
-   * only with the secrets of all its clusters, so each backup that keeps the settings keeps those
-   * too. If a user has left the settings out of a backup, the new one leaves them out as well.
+   * Returns the text of existing settings with this cluster. No backup gets the secrets of another
+   * cluster, whose keyset may have other owners. If a user has left the settings out of a backup,
+   * the new one leaves them out as well.
    */
   String addedTo(AgentSettings existing) {
-    List<Path> ofOthers =
-        NamedPaths.inText(existing.text()).stream().map(named -> Path.of(named.path())).toList();
-    Optional<Path> taken = ofOthers.stream().filter(secrets()::containsKey).findFirst();
+    Optional<Path> taken =
+        NamedPaths.inText(existing.text()).stream()
+            .map(named -> Path.of(named.path()))
+            .filter(secrets()::containsKey)
+            .findFirst();
     if (taken.isPresent()) {
       throw new InvalidConfigException(
           "another cluster in " + file + " uses " + taken.get(),
           "choose another name for this one");
     }
-    SettingsWriter settings = new SettingsWriter(existing);
-    boolean keepsSettings = keepsAgent;
-    for (AgentSettings.Cluster other : existing.clusters()) {
-      Set<String> kept = new LinkedHashSet<>(ClusterValues.keptFiles(other));
-      if (!kept.contains(file.toString())) {
-        keepsSettings &=
-            kept.isEmpty() && other.keyset().filter(keys -> keys.startsWith("env:")).isEmpty();
-      } else if (kept.addAll(secrets().keySet().stream().map(Path::toString).toList())) {
-        settings = settings.withKeptFiles(other.name(), List.copyOf(kept));
-      }
-    }
-    return settings
-        .withCluster(name, entry(keepsSettings ? agentFiles(ofOthers) : List.of()))
+    boolean keepsSettings =
+        keepsAgent && existing.clusters().stream().noneMatch(this::omitsSettings);
+    return new SettingsWriter(existing)
+        .withCluster(name, entry(keepsSettings ? agentFiles() : List.of()))
         .text();
   }
 
-  private List<Path> agentFiles(List<Path> ofOtherClusters) {
-    return Stream.of(
+  /** A keyset in a variable is in the agent's files, so no backup may keep those. */
+  private boolean omitsSettings(AgentSettings.Cluster other) {
+    List<String> kept = ClusterValues.keptFiles(other);
+    return !kept.contains(file.toString())
+        && (!kept.isEmpty() || other.keyset().filter(keys -> keys.startsWith("env:")).isPresent());
+  }
+
+  private List<Path> agentFiles() {
+    return Stream.concat(
             Stream.of(file, file.resolveSibling(AgentUnit.ENVIRONMENT)),
-            ofOtherClusters.stream().filter(path -> path.startsWith(DurableFiles.parent(file))),
             secrets().keySet().stream())
-        .flatMap(paths -> paths)
-        .distinct()
         .toList();
   }
 

@@ -87,7 +87,7 @@ final class InitCommandTest {
   }
 
   @Test
-  void addsClusterToRunningAgentAndKeepsFirstOneReady() throws Exception {
+  void addsClusterToRunningAgentAndKeepsItsPasswordOutOfFirstBackup() throws Exception {
     try (SystemdMachine machine = new SystemdMachine(folder.resolve("host"), "host");
         EtcdCluster small =
             EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("small"))
@@ -109,15 +109,11 @@ final class InitCommandTest {
 
       assertThat(said).contains("created a key", "reloaded lodestone-agent");
       assertThat(machine.run("systemctl show -P MainPID lodestone-agent")).isEqualTo(agent);
-      await()
-          .atMost(SystemdMachine.TIMEOUT)
-          .until(
-              () ->
-                  machine
-                      .run("lodestone backup files --cluster default")
-                      .contains("small.password"));
+      assertThat(machine.run("cat /etc/lodestone/agent.yaml").split("\"small\":", -1))
+          .hasSize(2)
+          .satisfies(entries -> assertThat(entries[0]).doesNotContain("small.password"));
       assertThat(machine.run("lodestone status"))
-          .contains("recovery: ready", "small: can be restored");
+          .contains("default: can be restored", "small: can be restored");
     }
   }
 
