@@ -44,7 +44,10 @@ final class RecoverInstallationTest {
       String before = machine.run(member);
       assertThat(machine.run("launcher status")).contains("recovery: ready");
       assertThat(machine.run(member)).isEqualTo(before);
-      assertThat(machine.run("ls /dev/shm")).doesNotContain("readiness-");
+      // Other tests share this folder, and have such a directory for a moment.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(machine.run("ls /dev/shm")).doesNotContain("readiness-"));
       KeptFileRemovals.verify(machine::run);
       // Files come back as of the point, so that must lie after the revert.
       machine.run("etcdctl put marker reverted");
