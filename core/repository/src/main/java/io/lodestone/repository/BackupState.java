@@ -336,7 +336,8 @@ public final class BackupState {
         later.sortAvoidingDamage(
             into -> later.compareWith(earlier, keys, new StateDiff(into, wanted, shape)))) {
       StateDiff.visit(
-          sorted, before.revision > revision ? (old, now) -> visitor.change(now, old) : visitor);
+          sorted,
+          before.revision > revision ? (old, now) -> visitor.change(now, old) : visitor::change);
     }
   }
 

@@ -3,7 +3,6 @@ package io.lodestone.repository.lookup;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.repository.BackupContents.RowVisitor;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.Items;
@@ -33,16 +32,22 @@ import java.util.function.Supplier;
  * Used once.
  */
 public final class KeyLookup {
+  /** Takes the rows that are found. */
+  @FunctionalInterface
+  public interface Visitor {
+    void row(RevisionRecord row) throws IOException;
+  }
+
   private final EntryLog log;
   private final Set<ByteString> missing;
   private final long revision;
-  private final RowVisitor visitor;
+  private final Visitor visitor;
   private final KeyIndexes parts;
 
   /**
    * @param visitor receives rows of the keys; the last row of each key is its newest
    */
-  public KeyLookup(EntryLog log, Collection<ByteString> keys, long revision, RowVisitor visitor) {
+  public KeyLookup(EntryLog log, Collection<ByteString> keys, long revision, Visitor visitor) {
     this.log = log;
     this.missing = new HashSet<>(keys);
     this.revision = revision;

@@ -3,7 +3,6 @@ package io.lodestone.repository.lookup;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.repository.BackupState.ValueChangeVisitor;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.lookup.LiveRows.Cursor;
 import io.lodestone.repository.lookup.SelectedRows.Query;
@@ -24,6 +23,12 @@ import java.util.function.UnaryOperator;
  * into a sorter, where the two rows of a key are neighbours. Confined to one thread.
  */
 public final class StateDiff {
+  /** Takes a key at both points; one side is empty if the key did not exist there. */
+  @FunctionalInterface
+  public interface Visitor {
+    void change(Optional<KeyValue> before, Optional<KeyValue> after) throws IOException;
+  }
+
   /** More changed keys are not looked up by name, since they are in most frames anyway. */
   private static final long NAMED_BYTES = 2 << 20;
 
@@ -127,7 +132,7 @@ public final class StateDiff {
   }
 
   /** Visits the keys that were added to a sorter, in order. */
-  public static void visit(SpillingMap sorter, ValueChangeVisitor visitor) throws IOException {
+  public static void visit(SpillingMap sorter, Visitor visitor) throws IOException {
     EntryCursor rows = sorter.entries(KeyRange.all());
     boolean more = rows.next();
     while (more) {
