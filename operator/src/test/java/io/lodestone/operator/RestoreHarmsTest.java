@@ -214,7 +214,7 @@ final class RestoreHarmsTest {
       guarded.etcdctl("--command-timeout=1m", "user", "add", "root:secret");
       guarded.etcdctl("user", "grant-role", "root", "root");
       guarded.etcdctl("auth", "enable");
-      guarded.etcdctl("--command-timeout=1m", "--user=root:secret", "put", "key", "guarded");
+      guarded.etcdctl("--dial-timeout=1m", "--user=root:secret", "put", "key", "guarded");
       String address = get(BackupResource.class, "guarded").getSpec().repository().address();
       Restore newest =
           Restore.from(
