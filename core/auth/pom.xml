@@ -30,6 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-tls</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-revisions</artifactId>
       <version>${project.version}</version>
     </dependency>
