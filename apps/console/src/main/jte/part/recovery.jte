@@ -2,7 +2,7 @@
 @import io.lodestone.console.request.Parameters
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
-@import io.lodestone.restore.recover.RecoveryPlan
+@import io.lodestone.restore.plan.RecoveryPlan
 @param Frame frame
 @param RecoveryPlan plan
 @param String command

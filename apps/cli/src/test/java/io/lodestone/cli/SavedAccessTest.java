@@ -28,7 +28,7 @@ import io.lodestone.repository.objects.ClientEnvironment;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.SettingsLocation;
-import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.testkit.LoginProxy;
 import java.io.IOException;
 import java.io.InputStream;

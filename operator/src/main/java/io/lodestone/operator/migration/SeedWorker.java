@@ -11,7 +11,7 @@ import io.lodestone.operator.job.JobChannel;
 import io.lodestone.operator.migration.SeedReport.State;
 import io.lodestone.operator.restore.WorkerMounts;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
-import io.lodestone.restore.recover.DataReplacement;
+import io.lodestone.restore.swap.DataReplacement;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;

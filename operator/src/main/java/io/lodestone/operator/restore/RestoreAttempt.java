@@ -38,7 +38,7 @@ import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
-import io.lodestone.restore.recover.DataReplacement;
+import io.lodestone.restore.swap.DataReplacement;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.leases.HolderChanges;

@@ -10,7 +10,7 @@ import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.deletions.DeletionChoice;
-import io.lodestone.restore.recover.DataReplacement;
+import io.lodestone.restore.swap.DataReplacement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -18,7 +18,7 @@ import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.operator.job.WorkerJob;
 import io.lodestone.restore.RevisionBump;
-import io.lodestone.restore.recover.DataReplacement;
+import io.lodestone.restore.swap.DataReplacement;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;

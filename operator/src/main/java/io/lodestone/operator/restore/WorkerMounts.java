@@ -2,7 +2,7 @@ package io.lodestone.operator.restore;
 
 import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.control.PodTemplates;
-import io.lodestone.restore.recover.DataReplacement;
+import io.lodestone.restore.swap.DataReplacement;
 import java.nio.file.Path;
 import java.util.Optional;
 

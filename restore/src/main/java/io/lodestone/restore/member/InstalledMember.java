@@ -24,11 +24,13 @@ import io.lodestone.restore.machine.systemd.InstalledAgent;
 import io.lodestone.restore.peers.LeaderProgress;
 import io.lodestone.restore.peers.PeerProbe;
 import io.lodestone.restore.peers.Peers;
-import io.lodestone.restore.recover.HashProof;
+import io.lodestone.restore.plan.HashProof;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveryHost;
-import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.Workspace;
+import io.lodestone.restore.swap.DataPlace;
+import io.lodestone.restore.swap.DataSwap;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The member that is really installed on a machine. Confined to one thread. */
-final class InstalledMember implements LocalMember {
+public final class InstalledMember implements LocalMember {
   private final Machine machine;
   private final Optional<RestoreTarget.StoreFormat> storeFormat;
   private final Workspace scratch;
@@ -46,7 +48,7 @@ final class InstalledMember implements LocalMember {
   /**
    * @param stateDirectory takes temporary files
    */
-  InstalledMember(
+  public InstalledMember(
       Machine machine, Optional<RestoreTarget.StoreFormat> storeFormat, Path stateDirectory)
       throws IOException {
     this.machine = machine;

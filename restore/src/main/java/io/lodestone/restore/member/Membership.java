@@ -1,7 +1,8 @@
 package io.lodestone.restore.member;
 
 import io.lodestone.etcdfile.member.BackendQuota;
-import io.lodestone.restore.recover.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.swap.DataPlace;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -5,7 +5,7 @@ import io.lodestone.kubernetes.codec.ValueSampler;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreListener;
 import io.lodestone.restore.RestoreSource;
-import io.lodestone.restore.recover.RecoveryPlan;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -48,7 +48,7 @@ public record PointData(RecoveryPlan.Point point, Optional<Path> snapshot, Resto
     return new PointData(point, snapshot, restore.reportingTo(listener));
   }
 
-  AuthState readAuthState() throws IOException, InterruptedException {
+  public AuthState readAuthState() throws IOException, InterruptedException {
     try (RevisionStream base = restore.openForNewCluster()) {
       for (StreamItem item = base.next();
           item instanceof StreamItem.BaseStart || item instanceof StreamItem.SideState;

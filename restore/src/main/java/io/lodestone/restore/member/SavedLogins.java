@@ -9,7 +9,7 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.peers.MemberLogin;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

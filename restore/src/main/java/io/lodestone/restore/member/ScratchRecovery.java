@@ -9,7 +9,7 @@ import io.lodestone.restore.machine.StartProblem;
 import io.lodestone.restore.machine.kept.NeededFiles;
 import io.lodestone.restore.machine.kept.Shortfall;
 import io.lodestone.restore.machine.kept.StartCheck;
-import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;

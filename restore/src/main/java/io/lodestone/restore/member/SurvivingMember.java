@@ -17,6 +17,7 @@ import io.lodestone.restore.StoppedMember;
 import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;
+import io.lodestone.restore.swap.DataPlace;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;

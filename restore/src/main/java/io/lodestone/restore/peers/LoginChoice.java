@@ -12,7 +12,6 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.restore.machine.Installation.ClientAccess;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.recover.MemberLogin;
 import io.lodestone.tls.PemFiles;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,6 +6,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.plan.RecoveryPlan;
+import io.lodestone.restore.plan.RecoveryShortfalls;
 import io.lodestone.restore.recover.RecoveryOutcome.Backup;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;

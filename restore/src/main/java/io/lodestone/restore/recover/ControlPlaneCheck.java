@@ -2,6 +2,8 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import java.io.IOException;

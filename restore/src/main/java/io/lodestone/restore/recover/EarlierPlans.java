@@ -2,10 +2,14 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.recovery.RecoveryRecords;
-import io.lodestone.restore.recover.Journal.Stage;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.state.Journal;
+import io.lodestone.restore.state.Journal.Stage;
 import io.lodestone.restore.state.StateDirectory;
+import io.lodestone.restore.swap.DataReplacement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.kept.AgentKeysets;
 import io.lodestone.restore.member.SavedLogins;
+import io.lodestone.restore.peers.MemberLogin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -5,6 +5,7 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.peers.Peers;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import java.io.IOException;

@@ -14,6 +14,7 @@ import io.lodestone.repository.journal.Journal;
 import io.lodestone.repository.journal.JournalLocation;
 import io.lodestone.repository.journal.JournalReplay;
 import io.lodestone.repository.journal.JournalTail;
+import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.Workspace;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.restore.plan.HashProof;
+import io.lodestone.restore.state.Journal;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.rejoin.RejoinJob;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,6 +9,7 @@ import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.Succession.Cause;
 import io.lodestone.repository.Successions;
+import io.lodestone.restore.plan.RecoveryPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;

@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import com.google.common.base.Preconditions;
 import io.lodestone.api.Consent;
 import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.IOException;
 import java.util.List;

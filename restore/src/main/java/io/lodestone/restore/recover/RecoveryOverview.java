@@ -8,6 +8,7 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.plan.RecoveryPlan;
 import java.util.List;
 import java.util.Optional;
 
@@ -109,7 +110,7 @@ public record RecoveryOverview(
       this(name, member, installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
     }
 
-    Target target() {
+    public Target target() {
       return machine(name);
     }
 

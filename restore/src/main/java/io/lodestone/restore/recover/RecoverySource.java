@@ -18,6 +18,8 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.machine.kubeadm.EtcdTopology;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;

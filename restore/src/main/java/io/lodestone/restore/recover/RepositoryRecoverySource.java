@@ -49,6 +49,8 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.users.UserChanges;
 import io.lodestone.restore.users.UserHistory;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.archive.UnpackedSnapshot;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.plan.RecoveryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;

@@ -8,6 +8,8 @@ import io.lodestone.kubernetes.codec.ValueSample;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.kubeadm.EncryptionCheck;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveryHost.Setup;
 import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;

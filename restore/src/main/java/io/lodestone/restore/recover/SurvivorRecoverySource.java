@@ -6,6 +6,8 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.member.PointData;
 import io.lodestone.restore.peers.PeerStatus;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveryHost.MemberData;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import io.lodestone.restore.remedy.RecoveryRemedy;

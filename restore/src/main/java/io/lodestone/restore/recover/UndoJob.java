@@ -6,6 +6,8 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Shortfall;
+import io.lodestone.restore.plan.RecoveryPlan;
+import io.lodestone.restore.plan.RecoveryShortfalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.Harm;
 import io.lodestone.api.Plan;
 import io.lodestone.api.Target;
+import io.lodestone.restore.plan.RecoveryPlan;
 import java.util.List;
 import java.util.Optional;
 

@@ -14,8 +14,8 @@
  * LocalHost} writes the {@code Journal}, {@code DataReplacement} swaps the data, and {@code
  * LocalMember} is all that touches etcd and its services.
  *
- * <p>{@link io.lodestone.restore.recover.Rejoin} and {@link
- * io.lodestone.restore.recover.StartupRepair} are the API of two other jobs, whose work is in the
+ * <p>{@link io.lodestone.restore.rejoin.Rejoin} and {@link
+ * io.lodestone.restore.repair.StartupRepair} are the API of two other jobs, whose work is in the
  * packages {@code rejoin} and {@code repair} beside this one. All three use {@code member}, {@code
  * peers} and {@code state}.
  */

@@ -7,7 +7,7 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.Lineage;
-import io.lodestone.restore.recover.RecoveryListener;
+import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.Refusals.Outcome;
 import io.lodestone.restore.repair.Refusals.Reason;

@@ -1,7 +1,7 @@
 /**
  * Checks a member before etcd starts, and repairs it. Start at {@link
  * io.lodestone.restore.repair.RepairJob}, which programs reach through {@link
- * io.lodestone.restore.recover.StartupRepair}.
+ * io.lodestone.restore.repair.StartupRepair}.
  *
  * <p>{@code RepairFindings} supplies the facts for {@link
  * io.lodestone.restore.repair.RepairDecision}, a decision table that changes nothing. {@code

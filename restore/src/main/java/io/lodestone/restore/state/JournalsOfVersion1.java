@@ -1,8 +1,7 @@
 package io.lodestone.restore.state;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.lodestone.restore.recover.DataReplacement.Progress;
-import io.lodestone.restore.recover.Journal;
+import io.lodestone.restore.swap.DataReplacement.Progress;
 import java.util.Map;
 
 /** Converts journals of version 1, whose stages also recorded the swap of the data. */

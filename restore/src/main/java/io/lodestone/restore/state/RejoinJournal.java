@@ -2,9 +2,9 @@ package io.lodestone.restore.state;
 
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.recover.DataReplacement;
-import io.lodestone.restore.recover.Rejoin;
-import io.lodestone.restore.recover.StartupRepair;
+import io.lodestone.restore.rejoin.Rejoin;
+import io.lodestone.restore.repair.StartupRepair;
+import io.lodestone.restore.swap.DataReplacement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -13,7 +13,6 @@ import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.recover.Journal;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.CharConversionException;

@@ -19,7 +19,7 @@ import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.member.PointData;
-import io.lodestone.restore.recover.RecoveryPlan;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

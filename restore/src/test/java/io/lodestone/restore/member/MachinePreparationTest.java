@@ -14,7 +14,7 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.StartProblem;
 import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.ScriptedMachine;

@@ -10,7 +10,6 @@ import io.lodestone.client.MetricsScraper;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.Installation.ClientAccess;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.recover.MemberLogin;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.FlakyTcpProxy;

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import java.io.IOException;
 import java.util.HashMap;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
 import io.lodestone.restore.root.ForeignLinkException;
+import io.lodestone.restore.swap.DataReplacement;
 import io.lodestone.testkit.PlantedLinks;
 import java.io.IOException;
 import java.nio.file.Files;

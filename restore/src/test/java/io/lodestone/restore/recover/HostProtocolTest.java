@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.kubernetes.codec.ValueSampler;
 import io.lodestone.restore.machine.HostMap;
-import io.lodestone.restore.member.SystemEnvironment;
+import io.lodestone.restore.peers.MemberLogin;
 import java.io.BufferedReader;
 import java.io.StringReader;
 import java.io.StringWriter;

@@ -3,7 +3,8 @@ package io.lodestone.restore.recover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.restore.recover.DataReplacement.Progress;
+import io.lodestone.restore.swap.DataReplacement;
+import io.lodestone.restore.swap.DataReplacement.Progress;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

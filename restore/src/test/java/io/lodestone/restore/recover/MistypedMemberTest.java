@@ -9,6 +9,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.sandbox.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;

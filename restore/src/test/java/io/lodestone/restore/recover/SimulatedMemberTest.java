@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.repair.StartingMember;
 import io.lodestone.testkit.simulation.SimulatedProcess;
 import io.lodestone.testkit.simulation.Simulation;
 import java.time.Duration;

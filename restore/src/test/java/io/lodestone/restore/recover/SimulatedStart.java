@@ -8,6 +8,7 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
 import io.lodestone.restore.member.PointData;
 import io.lodestone.restore.recover.ModelCluster.Copy;
+import io.lodestone.restore.repair.StartingMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

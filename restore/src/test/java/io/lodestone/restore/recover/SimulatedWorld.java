@@ -13,6 +13,7 @@ import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import io.lodestone.testkit.simulation.Simulation;
 import java.io.IOException;

@@ -9,6 +9,8 @@ import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kubeadm.StaticPod;
 import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.plan.HashProof;
+import io.lodestone.restore.state.Journal;
 import io.lodestone.restore.state.RejoinJournal;
 import io.lodestone.restore.state.StateDirectory;
 import java.nio.file.Files;

@@ -9,14 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.restore.member.DataSwap;
-import io.lodestone.restore.recover.DataReplacement;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import io.lodestone.restore.recover.SimulatedMachine;
 import io.lodestone.restore.recover.SimulatedOperator.Choice;
 import io.lodestone.restore.recover.SimulatedStart;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.StateDirectory;
+import io.lodestone.restore.swap.DataReplacement;
+import io.lodestone.restore.swap.DataSwap;
 import io.lodestone.testkit.simulation.SimulatedProcess;
 import java.io.IOException;
 import java.nio.file.Files;

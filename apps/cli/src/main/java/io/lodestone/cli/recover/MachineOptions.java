@@ -13,7 +13,7 @@ import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.ssh.UnreachableHostsException;
-import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.SecretSource;

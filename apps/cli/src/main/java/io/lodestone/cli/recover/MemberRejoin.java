@@ -4,7 +4,7 @@ import io.lodestone.api.Outcome;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.run.Presenter;
-import io.lodestone.restore.recover.Rejoin;
+import io.lodestone.restore.rejoin.Rejoin;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.cli.output.Report;
-import io.lodestone.restore.recover.HashProof;
+import io.lodestone.restore.plan.HashProof;
+import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveredMember;
 import io.lodestone.restore.recover.RecoveryOutcome;
-import io.lodestone.restore.recover.RecoveryPlan;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.lodestone.cli.recover;
 
 import io.lodestone.cli.option.CommandAccess;
 import io.lodestone.restore.access.AccessResolver;
-import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.peers.MemberLogin;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Shows tests of other packages the login that {@code recover} hands to its job. */

@@ -1,9 +1,12 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.state;
 
 import io.lodestone.api.Internal;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.recover.DataReplacement.Progress;
+import io.lodestone.restore.plan.HashProof;
+import io.lodestone.restore.plan.RecoveryPlan;
+import io.lodestone.restore.swap.DataReplacement;
+import io.lodestone.restore.swap.DataReplacement.Progress;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +52,7 @@ public record Journal(
     UNDOING,
     UNDONE;
 
-    boolean isBefore(Stage other) {
+    public boolean isBefore(Stage other) {
       return compareTo(other) < 0;
     }
   }
@@ -58,15 +61,15 @@ public record Journal(
     Stream.of(plan, installation, member, aside, stage, changedAt).forEach(Objects::requireNonNull);
   }
 
-  Journal at(Stage next, Instant now) {
+  public Journal at(Stage next, Instant now) {
     return with(replacesRunning, next, proof, now);
   }
 
-  Journal proved(HashProof found, Instant now) {
+  public Journal proved(HashProof found, Instant now) {
     return with(replacesRunning, Stage.PROVED, Optional.of(found), now);
   }
 
-  Journal replacingRunning() {
+  public Journal replacingRunning() {
     return with(true, stage, proof, changedAt);
   }
 
@@ -90,11 +93,11 @@ public record Journal(
   }
 
   /** Whether its member may have run on the new data, as far as the journal still shows. */
-  boolean mayHaveServed() {
+  public boolean mayHaveServed() {
     return proof.isPresent() || hasStoppedServices();
   }
 
-  boolean underWay() {
+  public boolean underWay() {
     return stage != Stage.DONE && stage != Stage.UNDONE;
   }
 
@@ -103,13 +106,13 @@ public record Journal(
   }
 
   /** Whether this run is one of that plan, or has changed the machine just as that would. */
-  boolean standsFor(RecoveryPlan other) {
+  public boolean standsFor(RecoveryPlan other) {
     return plan.equals(other)
         || (!stage.isBefore(Stage.STOPPING) && plan.startsSameClusterAs(other));
   }
 
   /** Whether it has come so far with this plan, and has not turned back. */
-  boolean hasReached(RecoveryPlan other, Stage wanted) {
+  public boolean hasReached(RecoveryPlan other, Stage wanted) {
     return plan.equals(other) && !stage.isBefore(wanted) && stage.isBefore(Stage.UNDOING);
   }
 }

@@ -1,4 +1,4 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.rejoin;
 
 import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -6,7 +6,7 @@ import io.lodestone.api.Consent;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
-import io.lodestone.restore.rejoin.RejoinJob;
+import io.lodestone.restore.recover.RecoveryOverview;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
    */
   public record Result(String memberId, long hashKv, String aside) {}
 
-  Rejoin(RejoinJob job) {
+  public Rejoin(RejoinJob job) {
     this.job = job;
   }
 

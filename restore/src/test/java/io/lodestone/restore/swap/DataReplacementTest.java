@@ -1,4 +1,4 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.swap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

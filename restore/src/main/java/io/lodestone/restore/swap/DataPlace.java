@@ -1,4 +1,4 @@
-package io.lodestone.restore.member;
+package io.lodestone.restore.swap;
 
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.restore.machine.Installation;

@@ -1,4 +1,4 @@
-package io.lodestone.restore.member;
+package io.lodestone.restore.swap;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;

@@ -1,11 +1,12 @@
-package io.lodestone.restore.member;
+package io.lodestone.restore.recover;
 
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.recover.Environment;
-import io.lodestone.restore.recover.RecoveryHost;
+import io.lodestone.restore.member.InstalledMember;
+import io.lodestone.restore.member.LocalMember;
+import io.lodestone.restore.member.PointData;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,10 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.plan;
 
 import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.api.Shortfall;
 import io.lodestone.restore.RestoreListener;
+import io.lodestone.restore.rejoin.Rejoin;
 import io.lodestone.restore.repair.RepairNote;
 import java.util.List;
 

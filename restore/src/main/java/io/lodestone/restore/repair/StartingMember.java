@@ -1,4 +1,4 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.repair;
 
 import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.BackendQuota;

@@ -1,4 +1,4 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.plan;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.protobuf.ByteString;
@@ -35,7 +35,7 @@ public record RecoveryPlan(
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryPlan> undoes,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> rootPasswordHash) {
   /** Each plan starts above those before it, whatever the clocks say. */
-  static final Comparator<RecoveryPlan> IN_ORDER =
+  public static final Comparator<RecoveryPlan> IN_ORDER =
       Comparator.comparing(RecoveryPlan::newRevision).thenComparing(RecoveryPlan::madeAt);
 
   public RecoveryPlan {
@@ -84,7 +84,7 @@ public record RecoveryPlan(
     return dropLeasedKeys.orElse(false);
   }
 
-  boolean givesRoot(String password) {
+  public boolean givesRoot(String password) {
     return rootPasswordHash
         .filter(hash -> Bcrypt.DEFAULT.matches(password, ByteString.copyFromUtf8(hash)))
         .isPresent();
@@ -138,7 +138,7 @@ public record RecoveryPlan(
           Optional.empty());
     }
 
-    Point withKeptPasswords(Optional<String> digest) {
+    public Point withKeptPasswords(Optional<String> digest) {
       return new Point(
           source,
           lineage,
@@ -156,7 +156,7 @@ public record RecoveryPlan(
      *
      * @param holdersUnknown whether locks may change their holder after the lost revisions
      */
-    Point inPlan(boolean dropsLeasedKeys, boolean holdersUnknown) {
+    public Point inPlan(boolean dropsLeasedKeys, boolean holdersUnknown) {
       Optional<Boolean> ends =
           (lostRevisions > 0 || holdersUnknown) && !dropsLeasedKeys
               ? Optional.of(true)
@@ -184,7 +184,7 @@ public record RecoveryPlan(
     }
 
     /** The mark up to which all members compare the holders of leased keys, if they do. */
-    Optional<Complete> endOfLostRevisions() {
+    public Optional<Complete> endOfLostRevisions() {
       return endsLeases()
           ? Optional.of(new Complete(revision + lostRevisions, knownUntil))
           : Optional.empty();
@@ -194,14 +194,14 @@ public record RecoveryPlan(
      * The mark with which the backup ended, if this was its newest point. Members that are restored
      * later read only that far, or they could start with other users and leases than the first.
      */
-    Optional<Complete> endOfBackup() {
+    public Optional<Complete> endOfBackup() {
       return lostRevisions == 0
           ? Optional.of(new Complete(revision, knownUntil))
           : Optional.empty();
     }
 
     /** Machines may reach one repository by different addresses. */
-    boolean isSameAs(Point other) {
+    public boolean isSameAs(Point other) {
       return revision == other.revision
           && lineage.equals(other.lineage)
           && (lineage.isPresent() || source.equals(other.source));
@@ -231,7 +231,7 @@ public record RecoveryPlan(
   }
 
   /** Machines that could not find each other's plan make their own, and still form one cluster. */
-  boolean startsSameClusterAs(RecoveryPlan other) {
+  public boolean startsSameClusterAs(RecoveryPlan other) {
     return undoes().isPresent() == other.undoes().isPresent()
         && cluster().clusterId() == other.cluster().clusterId();
   }

@@ -1,8 +1,10 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.plan;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.Internal;
 import io.lodestone.api.Shortfall;
+import io.lodestone.restore.recover.RecoveredMember;
+import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +38,7 @@ public final class RecoveryShortfalls {
   }
 
   /** Empty if the member is proved. */
-  static Optional<Shortfall> unproved(RecoveredMember member) {
+  public static Optional<Shortfall> unproved(RecoveredMember member) {
     return member
         .proof()
         .filter(proof -> proof.hash().isEmpty())
@@ -48,25 +50,25 @@ public final class RecoveryShortfalls {
                     RecoveryRemedy.COMPARE_MEMBERS));
   }
 
-  static Shortfall overQuota(String host) {
+  public static Shortfall overQuota(String host) {
     return new Shortfall(
         "the database on " + host + " exceeds its quota, so the cluster refuses writes",
         "raise etcd's quota-backend-bytes, restart the member, and disarm the NOSPACE alarm");
   }
 
-  static Shortfall revisionFell() {
+  public static Shortfall revisionFell() {
     return new Shortfall(
         "the old data are back at their old revision, so clients that have used the recovered cluster get no events",
         "once all members run again, restart those clients: with Kubernetes, every kubelet and controller");
   }
 
-  static Shortfall planNotWithdrawn(String reason) {
+  public static Shortfall planNotWithdrawn(String reason) {
     return new Shortfall(
         "other machines can still join the plan that was undone: " + reason,
         "to withdraw it, undo again with permission to write to the repository");
   }
 
-  static Shortfall controlPlanesUnknown(Exception failure) {
+  public static Shortfall controlPlanesUnknown(Exception failure) {
     return new Shortfall(
         "cannot look for control planes in the backup: " + FailureText.reason(failure),
         "if Kubernetes uses this etcd from other machines, restart the control planes there");

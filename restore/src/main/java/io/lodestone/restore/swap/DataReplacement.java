@@ -1,13 +1,10 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.swap;
 
 import com.google.common.io.Closer;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.member.DataLocks;
-import io.lodestone.restore.member.DataPlace;
-import io.lodestone.restore.member.DataSwap;
 import io.lodestone.restore.root.Draft;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
@@ -49,7 +46,7 @@ public final class DataReplacement {
       this.marker = marker;
     }
 
-    boolean isBefore(Progress other) {
+    public boolean isBefore(Progress other) {
       return compareTo(other) < 0;
     }
   }
@@ -253,7 +250,7 @@ public final class DataReplacement {
   }
 
   /** Puts the new data aside and the old ones back, however far the replacement has come. */
-  void revert() throws IOException {
+  public void revert() throws IOException {
     Progress progress = progress();
     if (progress == Progress.REVERTED) {
       return;
@@ -343,7 +340,7 @@ public final class DataReplacement {
   }
 
   /** Returns where the data from before this replacement are now. */
-  DataPlace oldPlace() throws IOException {
+  public DataPlace oldPlace() throws IOException {
     Progress progress = progress();
     List<Path> folders = new ArrayList<>();
     for (DataSwap swap : swaps) {

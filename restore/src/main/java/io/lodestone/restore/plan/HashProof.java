@@ -1,4 +1,4 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.plan;
 
 import java.util.Optional;
 

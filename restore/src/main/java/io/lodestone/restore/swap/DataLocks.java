@@ -1,4 +1,4 @@
-package io.lodestone.restore.member;
+package io.lodestone.restore.swap;
 
 import com.google.common.io.Closer;
 import io.lodestone.api.LodestoneException;

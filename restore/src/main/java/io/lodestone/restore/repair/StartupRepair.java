@@ -1,4 +1,4 @@
-package io.lodestone.restore.recover;
+package io.lodestone.restore.repair;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.Consent;
@@ -6,8 +6,9 @@ import io.lodestone.api.Operation;
 import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.repair.RepairDecision;
-import io.lodestone.restore.repair.RepairJob;
+import io.lodestone.restore.peers.MemberLogin;
+import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.recover.RecoverySource;
 import io.lodestone.restore.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

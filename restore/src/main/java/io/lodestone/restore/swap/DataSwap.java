@@ -1,10 +1,9 @@
-package io.lodestone.restore.member;
+package io.lodestone.restore.swap;
 
 import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
-import io.lodestone.restore.recover.DataReplacement;
 import io.lodestone.restore.root.Draft;
 import io.lodestone.restore.root.FileOwners;
 import io.lodestone.restore.root.RootFiles;
