@@ -38,9 +38,13 @@ import io.lodestone.restore.keys.SelectedKeys;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Platform;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.peers.MemberLogin;
+import io.lodestone.restore.rejoin.Rejoin;
 import io.lodestone.restore.repair.RepairDecision;
+import io.lodestone.restore.repair.RepairListener;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.StartupRepair;
+import io.lodestone.restore.swap.DataReplacement;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.server.DataDirectorySink;
@@ -96,6 +100,7 @@ final class ArchitectureTest {
           "io.lodestone.restore.member..",
           "io.lodestone.restore.peers..",
           "io.lodestone.restore.state..",
+          "io.lodestone.restore.swap..",
           "io.lodestone.relocation..");
 
   private static final DescribedPredicate<JavaClass> PARTS_OF_JOBS =
@@ -341,22 +346,24 @@ final class ArchitectureTest {
         .ignoreDependency(
             resideInAPackage("io.lodestone.restore.machine"),
             resideInAPackage("io.lodestone.restore.machine.*"))
-        .ignoreDependency(
-            resideInAPackage("io.lodestone.restore.recover"),
-            resideInAPackage("io.lodestone.restore.[member|peers|state|rejoin|repair]"))
         .check(program);
   }
 
   @Test
   void automaticRepairIsEnteredOnlyThroughStartupRepair() {
     noClasses()
-        .that(not(belongToAnyOf(StartupRepair.class)))
-        .and()
+        .that()
         .resideOutsideOfPackage("io.lodestone.restore.repair")
         .should()
         .dependOnClassesThat(
             resideInAPackage("io.lodestone.restore.repair")
-                .and(not(belongToAnyOf(RepairDecision.class, RepairNote.class))))
+                .and(
+                    not(
+                        belongToAnyOf(
+                            StartupRepair.class,
+                            RepairListener.class,
+                            RepairDecision.class,
+                            RepairNote.class))))
         .check(program);
   }
 
@@ -366,7 +373,9 @@ final class ArchitectureTest {
         .that()
         .resideInAnyPackage(FRONT_ENDS)
         .should()
-        .dependOnClassesThat(resideInAPackage("io.lodestone.restore.[member|peers|state|rejoin]"))
+        .dependOnClassesThat(
+            resideInAPackage("io.lodestone.restore.[member|peers|state|rejoin|swap]")
+                .and(not(belongToAnyOf(Rejoin.class, MemberLogin.class, DataReplacement.class))))
         .check(program);
   }
 

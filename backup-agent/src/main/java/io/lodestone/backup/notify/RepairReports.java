@@ -6,7 +6,7 @@ import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.backup.metrics.Notice;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.repair.RepairNote;
-import io.lodestone.restore.repair.StartupRepair;
+import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
@@ -53,7 +53,8 @@ public final class RepairReports {
 
   public RepairReports(Machine machine, String cluster, NotifySettings settings) {
     this.folder =
-        StartupRepair.stateDirectory(machine)
+        machine
+            .resolve(StateDirectory.PATH)
             .resolve("unsent-" + URLEncoder.encode(cluster, StandardCharsets.UTF_8));
     this.host = machine.hostName();
     this.cluster = cluster;

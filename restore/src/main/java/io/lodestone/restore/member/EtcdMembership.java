@@ -14,7 +14,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.etcd.EtcdProgram;
 import io.lodestone.restore.plan.RecoveryListener;
-import io.lodestone.restore.rejoin.Rejoin.Step;
+import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.swap.DataPlace;
 import io.lodestone.revisions.digest.HashKv;
@@ -212,7 +212,7 @@ final class EtcdMembership implements Membership {
    */
   private StatusResponse start(EtcdConnection all, Endpoint own, RecoveryListener listener)
       throws IOException, InterruptedException {
-    listener.rejoinStep(Step.START);
+    listener.rejoinStep(RejoinStep.START);
     Service member = setup.installation().member();
     member.start(machine);
     Stopwatch sinceStart = Stopwatch.createStarted();
@@ -239,13 +239,13 @@ final class EtcdMembership implements Membership {
 
   private HashKv compare(MemberChanges.Attempt<HashKv> comparison, RecoveryListener listener)
       throws IOException, InterruptedException {
-    listener.rejoinStep(Step.COMPARE);
+    listener.rejoinStep(RejoinStep.COMPARE);
     return changes.retry("comparing the new member", comparison);
   }
 
   private void promote(long id, RecoveryListener listener)
       throws IOException, InterruptedException {
-    listener.rejoinStep(Step.PROMOTE);
+    listener.rejoinStep(RejoinStep.PROMOTE);
     changes.promote(id);
   }
 

@@ -26,7 +26,6 @@ import io.lodestone.restore.peers.PeerProbe;
 import io.lodestone.restore.peers.Peers;
 import io.lodestone.restore.plan.HashProof;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.Workspace;
 import io.lodestone.restore.swap.DataPlace;
@@ -57,8 +56,8 @@ public final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public RecoveryHost.Survey find(
-      RecoveryHost.Setup setup, Optional<Installation> recorded, Optional<Path> undoneFiles)
+  public MachineSurvey find(
+      SurveyRequest setup, Optional<Installation> recorded, Optional<Path> undoneFiles)
       throws IOException, InterruptedException {
     found = Optional.of(MemberSetup.find(machine, setup, recorded, undoneFiles, scratch.path()));
     return setup().survey();
@@ -106,7 +105,7 @@ public final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public Optional<RecoveryHost.MemberData> inspect(DataPlace place) throws IOException {
+  public Optional<MemberData> inspect(DataPlace place) throws IOException {
     installation().require(Operation.RECOVER_FROM_OWN_DATA);
     return new SurvivingMember(place).inspect();
   }
@@ -127,8 +126,7 @@ public final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public RecoveryHost.Export export(DataPlace place, Path file)
-      throws IOException, InterruptedException {
+  public MemberExport export(DataPlace place, Path file) throws IOException, InterruptedException {
     RootFiles.requireNoForeignLink(place.database());
     RootFiles.requireNoForeignLink(place.wal());
     return new SurvivingMember(place).export(file, scratch.path());

@@ -9,8 +9,6 @@ import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.peers.Peers;
 import io.lodestone.restore.plan.HashProof;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryHost;
-import io.lodestone.restore.rejoin.RejoinRun;
 import io.lodestone.restore.swap.DataPlace;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
@@ -20,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The member of this machine with its services and files. {@code LocalHost} and {@link RejoinRun}
+ * The member of this machine with its services and files. {@code LocalHost} and {@code RejoinRun}
  * decide what is done to it, and keep the journals. Every call may be repeated. Confined to one
  * thread.
  */
@@ -35,8 +33,8 @@ public interface LocalMember extends AutoCloseable {
    * @param recorded the installation in the journal of an unfinished run
    * @param undoneFiles in an undo, the tree with the files that come back
    */
-  RecoveryHost.Survey find(
-      RecoveryHost.Setup setup, Optional<Installation> recorded, Optional<Path> undoneFiles)
+  MachineSurvey find(
+      SurveyRequest setup, Optional<Installation> recorded, Optional<Path> undoneFiles)
       throws IOException, InterruptedException;
 
   /** Finds out what the machine lacks to run the member, as it is now. Changes nothing. */
@@ -67,7 +65,7 @@ public interface LocalMember extends AutoCloseable {
   long acknowledgedIndex(String clientUrl, long memberId);
 
   /** Empty if the place has no log. */
-  Optional<RecoveryHost.MemberData> inspect(DataPlace place) throws IOException;
+  Optional<MemberData> inspect(DataPlace place) throws IOException;
 
   /** The revision in a database, which its log may exceed; 0 if it is lost or damaged. */
   long storedRevision(DataPlace place);
@@ -82,7 +80,7 @@ public interface LocalMember extends AutoCloseable {
   Optional<AuthState> storedAuth(DataPlace place);
 
   /** Writes a snapshot of the data, with their log taken to its last entry. */
-  RecoveryHost.Export export(DataPlace place, Path file) throws IOException, InterruptedException;
+  MemberExport export(DataPlace place, Path file) throws IOException, InterruptedException;
 
   /** Writes the data of a plan's member. */
   void write(DataPlace staged, RecoveryPlan plan, String member, PointData data)

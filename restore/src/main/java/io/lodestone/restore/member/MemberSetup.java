@@ -26,8 +26,7 @@ import io.lodestone.restore.machine.os.ListenAddresses;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.machine.systemd.SystemdService;
 import io.lodestone.restore.peers.MemberProbe;
-import io.lodestone.restore.recover.RecoveryHost;
-import io.lodestone.restore.recover.RecoveryOverview;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +51,7 @@ record MemberSetup(
     Installation installation,
     Machine preview,
     FileRestore files,
-    RecoveryHost.Setup request,
+    SurveyRequest request,
     FileRestore.Changes changes,
     boolean needsValues,
     List<String> warnings,
@@ -66,13 +65,13 @@ record MemberSetup(
    */
   static MemberSetup find(
       Machine machine,
-      RecoveryHost.Setup requested,
+      SurveyRequest requested,
       Optional<Installation> recorded,
       Optional<Path> undoneFiles,
       Path scratch)
       throws IOException, InterruptedException {
     Search search = new Search(machine, recorded, undoneFiles, scratch);
-    RecoveryHost.Setup setup = requested.with(withoutUnwanted(machine, requested.files()));
+    SurveyRequest setup = requested.with(withoutUnwanted(machine, requested.files()));
     // With a map, the machine's addresses are expected to differ from the kept ones.
     MemberSetup found =
         setup.map().equals(HostMap.NONE)
@@ -143,7 +142,7 @@ record MemberSetup(
 
   private record Search(
       Machine machine, Optional<Installation> recorded, Optional<Path> undoneFiles, Path scratch) {
-    MemberSetup asKept(RecoveryHost.Setup setup) throws IOException, InterruptedException {
+    MemberSetup asKept(SurveyRequest setup) throws IOException, InterruptedException {
       MemberSetup found = preview(setup, path -> setup.replacesFiles(), List.of());
       if (setup.replacesFiles() || found.changes.differing().isEmpty()) {
         return found;
@@ -167,7 +166,7 @@ record MemberSetup(
     }
 
     MemberSetup withEncryptionKeys(MemberSetup found) throws IOException {
-      RecoveryHost.Setup request = found.request;
+      SurveyRequest request = found.request;
       Optional<EncryptionCheck> check =
           request.keys().isPresent()
               ? EncryptionCheck.of(found.preview, found.installation)
@@ -175,7 +174,7 @@ record MemberSetup(
       if (check.isEmpty()) {
         return found;
       }
-      RecoveryHost.Keys keys = request.keys().orElseThrow();
+      SurveyRequest.Keys keys = request.keys().orElseThrow();
       if (keys.values().isEmpty()) {
         boolean needed =
             !keys.hasKeptFiles() || check.get().needsValues(keys.filesAtPoint(), keys.laterFiles());
@@ -202,7 +201,7 @@ record MemberSetup(
 
     /** An agent's own files are never older than the kept ones, so they are not replaced. */
     private MemberSetup preview(
-        RecoveryHost.Setup setup, Predicate<String> replaces, List<String> rewritten)
+        SurveyRequest setup, Predicate<String> replaces, List<String> rewritten)
         throws IOException, InterruptedException {
       FileRestore files =
           new FileRestore(
@@ -279,9 +278,8 @@ record MemberSetup(
         installation, preview, restore, request, changed, lacksValues, remarks, listenUrls);
   }
 
-  RecoveryHost.Survey survey() {
-    return new RecoveryHost.Survey(
-        installation, changes, RecoveryOverview.Remaining.EVERYTHING, needsValues, warnings);
+  MachineSurvey survey() {
+    return new MachineSurvey(installation, changes, Remaining.EVERYTHING, needsValues, warnings);
   }
 
   MemberProbe probe() {

@@ -10,7 +10,6 @@ import io.lodestone.restore.machine.kept.NeededFiles;
 import io.lodestone.restore.machine.kept.Shortfall;
 import io.lodestone.restore.machine.kept.StartCheck;
 import io.lodestone.restore.peers.MemberLogin;
-import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
@@ -103,7 +102,7 @@ public record ScratchRecovery(
       throws IOException, InterruptedException {
     return MemberSetup.find(
         bare,
-        new RecoveryHost.Setup(name, files, MemberLogin.NONE).forCluster(peerUrls),
+        new SurveyRequest(name, files, MemberLogin.NONE).forCluster(peerUrls),
         Optional.empty(),
         Optional.empty(),
         scratch);

@@ -14,7 +14,6 @@ import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.StoppedMember;
-import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.swap.DataPlace;
@@ -34,21 +33,21 @@ import java.util.Optional;
  */
 record SurvivingMember(DataPlace place) {
   /** Empty if the member has no log. */
-  Optional<RecoveryHost.MemberData> inspect() throws IOException {
+  Optional<MemberData> inspect() throws IOException {
     List<MemberLog> runs =
         Files.isDirectory(place.wal()) ? MemberLog.readIntactRuns(place.wal()) : List.of();
     return runs.stream()
         .reduce((earlier, later) -> later)
         .map(
             log ->
-                new RecoveryHost.MemberData(
+                new MemberData(
                     log.clusterId(),
-                    new RecoveryHost.LogEnd(log.lastTerm(), log.lastIndex()),
+                    new MemberData.LogEnd(log.lastTerm(), log.lastIndex()),
                     storedRevision()));
   }
 
   /** Takes the log to its last entry, since acknowledged writes may be among those. */
-  RecoveryHost.Export export(Path file, Path scratch) throws IOException, InterruptedException {
+  MemberExport export(Path file, Path scratch) throws IOException, InterruptedException {
     RootFiles.deleteIfExists(file);
     StoppedMember member =
         RestoreSource.memberDirectory(place.data())
@@ -57,8 +56,7 @@ record SurvivingMember(DataPlace place) {
             .spillingTo(scratch);
     try {
       RestoreResult result = Restore.from(member).into(RestoreTarget.snapshotFile(file)).run();
-      return new RecoveryHost.Export(
-          result.revision(), result.transfer().completeAt(), membersIn(file));
+      return new MemberExport(result.revision(), result.transfer().completeAt(), membersIn(file));
     } catch (CorruptDataException | TruncatedDataException e) {
       throw new CorruptDataException(
               String.valueOf(e.getMessage()), "recover from a backup, if you have one", e)

@@ -4,8 +4,6 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.api.Shortfall;
 import io.lodestone.restore.RestoreListener;
-import io.lodestone.restore.rejoin.Rejoin;
-import io.lodestone.restore.repair.RepairNote;
 import java.util.List;
 
 /** Receives the progress of a recovery, on its thread. */
@@ -58,26 +56,8 @@ public interface RecoveryListener extends RestoreListener {
             + String.join(", ", names));
   }
 
-  /** Reports that a step of a {@link Rejoin} begins. */
-  default void rejoinStep(Rejoin.Step step) {}
-
-  /**
-   * Reports a {@link StartupRepair} whose data are in place. After a kill, it may be reported
-   * again.
-   */
-  default void repaired(RepairNote note) {}
-
-  /** Reports that the note of such a repair could not be stored in the repository. */
-  default void repairNotRecorded(RepairNote note) {}
-
-  /**
-   * Reports that etcd must not start unless this {@link StartupRepair} succeeds. A failure before
-   * this call says nothing about the data.
-   */
-  default void startBlocked() {}
-
-  /** Reports that a member stays down and needs a person. Retries do not repeat the report. */
-  default void startFailing(RepairNote note, List<? extends Remedy> remedies) {}
+  /** Reports that a step of a rejoin begins. */
+  default void rejoinStep(RejoinStep step) {}
 
   /** Reports a warning that ends with a hint. */
   default void advice(String text, List<? extends Remedy> remedies) {

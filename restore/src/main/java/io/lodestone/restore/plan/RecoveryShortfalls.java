@@ -3,8 +3,6 @@ package io.lodestone.restore.plan;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.Internal;
 import io.lodestone.api.Shortfall;
-import io.lodestone.restore.recover.RecoveredMember;
-import io.lodestone.restore.recover.RecoveryHost;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.util.List;
 import java.util.Optional;
@@ -31,21 +29,20 @@ public final class RecoveryShortfalls {
   }
 
   /** Returns what a machine's survey has found that the backup cannot bring back. */
-  public static List<Shortfall> notBroughtBack(String host, RecoveryHost.Survey survey) {
-    return survey.warnings().stream()
+  public static List<Shortfall> notBroughtBack(String host, List<String> warnings) {
+    return warnings.stream()
         .map(text -> new Shortfall(text, "correct that on " + host + " before you rely on it"))
         .toList();
   }
 
   /** Empty if the member is proved. */
-  public static Optional<Shortfall> unproved(RecoveredMember member) {
-    return member
-        .proof()
-        .filter(proof -> proof.hash().isEmpty())
+  public static Optional<Shortfall> unproved(String member, Optional<HashProof> proof) {
+    return proof
+        .filter(one -> one.hash().isEmpty())
         .map(
-            proof ->
+            one ->
                 new Shortfall(
-                    member.member() + " has a quorum, but could not be verified: " + proof.remark(),
+                    member + " has a quorum, but could not be verified: " + one.remark(),
                     "compare the members, as root if they need a login",
                     RecoveryRemedy.COMPARE_MEMBERS));
   }

@@ -6,6 +6,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.plan.MachinePlan;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.plan.RecoveryShortfalls;
 import io.lodestone.restore.recover.RecoveryOutcome.Backup;
@@ -97,7 +98,7 @@ final class BackupResumption {
     return switch (copy.original()) {
       case REPLACED -> false;
       case LIVES -> true;
-      case UNKNOWN -> overview.hosts().stream().anyMatch(RecoveryOverview.Host::restoresAgent);
+      case UNKNOWN -> overview.hosts().stream().anyMatch(MachinePlan::restoresAgent);
     };
   }
 

@@ -2,9 +2,9 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.member.MachineSurvey;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import java.io.IOException;
 import java.util.Collections;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.NullMarked;
 final class ControlPlaneCheck {
   private ControlPlaneCheck() {}
 
-  static void run(RecoveryPlan plan, Map<Host, Survey> surveys, RecoveryListener listener)
+  static void run(RecoveryPlan plan, Map<Host, MachineSurvey> surveys, RecoveryListener listener)
       throws IOException, InterruptedException {
     List<String> clientUrls =
         Surveyor.withMembers(surveys).values().stream()
             .flatMap(survey -> survey.installation().clientUrls().stream())
             .toList();
-    for (Map.Entry<Host, Survey> survey : surveys.entrySet()) {
+    for (Map.Entry<Host, MachineSurvey> survey : surveys.entrySet()) {
       Installation found = survey.getValue().installation();
       if (Collections.disjoint(found.clientUrls(), clientUrls)) {
         askEndpoint(plan, survey.getKey(), found, listener);

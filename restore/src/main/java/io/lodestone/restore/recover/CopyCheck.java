@@ -9,6 +9,8 @@ import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.restore.peers.PeerStatus;
+import io.lodestone.restore.plan.MachinePlan;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -92,7 +94,7 @@ final class CopyCheck {
    * its cluster lives. That matters only if this recovery would bring an agent to the backup.
    */
   private boolean hasSnapshotAfterPlan() throws IOException {
-    return planned.overview().hosts().stream().anyMatch(RecoveryOverview.Host::restoresAgent)
+    return planned.overview().hosts().stream().anyMatch(MachinePlan::restoresAgent)
         && newestEnd()
             .map(Map.Entry::getValue)
             .filter(end -> end.writer().map(WriterStatus::released).orElse(true))
@@ -122,9 +124,9 @@ final class CopyCheck {
     String clusterId = Long.toHexString(end.get().getKey());
     long backedUp = end.get().getValue().revision();
     for (int i = 0; i < hosts.all().size(); i++) {
-      RecoveryOverview.Host host = planned.overview().hosts().get(i);
+      MachinePlan host = planned.overview().hosts().get(i);
       if (host.installation().hasMember()
-          && host.remaining() == RecoveryOverview.Remaining.EVERYTHING
+          && host.remaining() == Remaining.EVERYTHING
           && hosts.all().get(i).steps().findRunning(List.of()).stream()
               .anyMatch(own -> mayBe(own, clusterId, backedUp))) {
         return true;

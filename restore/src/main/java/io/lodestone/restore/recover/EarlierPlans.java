@@ -2,9 +2,9 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.Journal;
 import io.lodestone.restore.state.Journal.Stage;

@@ -4,7 +4,9 @@ import io.lodestone.api.Internal;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.member.LocalMember;
+import io.lodestone.restore.member.LockedMachine;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +23,17 @@ public interface Environment {
    * @param stateDirectory takes temporary files
    */
   LocalMember memberOn(Machine machine, Path stateDirectory) throws IOException;
+
+  /** Waits until no other recovery or rejoin works on the machine. The caller closes the result. */
+  default LockedMachine lock(Machine machine) throws IOException, InterruptedException {
+    StateDirectory state = StateDirectory.open(machine, scheduler());
+    try {
+      return new LockedMachine(machine, state, memberOn(machine, state.path()), scheduler());
+    } catch (IOException | RuntimeException e) {
+      state.close();
+      throw e;
+    }
+  }
 
   /** Starts a command that serves the steps of a recovery on another machine. */
   RecoveryHost connect(String host, List<String> command) throws IOException, InterruptedException;

@@ -4,6 +4,7 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.kept.AgentKeysets;
 import io.lodestone.restore.member.SavedLogins;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.peers.MemberLogin;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,13 +18,13 @@ import java.util.Optional;
  * @param setup without files
  * @param agentKeyset the file to give an agent that comes back
  */
-record HostOptions(RecoveryHost.Setup setup, boolean restoresAgent, Optional<Path> agentKeyset) {
+record HostOptions(SurveyRequest setup, boolean restoresAgent, Optional<Path> agentKeyset) {
   /**
    * Returns the setup of one machine, with the files that it or the machine that it replaces had at
    * that time. If etcd has moved since, they are the newest ones, which lead to its present
    * members.
    */
-  RecoveryHost.Setup setupOf(String host, RecoverySource source, Instant at) throws IOException {
+  SurveyRequest setupOf(String host, RecoverySource source, Instant at) throws IOException {
     String kept = setup.map().oldOf(host);
     List<KeptFile> files = source.files(kept, source.hasEtcdMoved(kept, at) ? Instant.MAX : at);
     if (!restoresAgent) {

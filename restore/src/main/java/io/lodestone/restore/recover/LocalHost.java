@@ -14,14 +14,17 @@ import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.LocalMember;
+import io.lodestone.restore.member.LockedMachine;
+import io.lodestone.restore.member.MachineSurvey;
+import io.lodestone.restore.member.MemberData;
+import io.lodestone.restore.member.MemberExport;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.peers.Peers;
 import io.lodestone.restore.plan.HashProof;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryHost.MemberData;
-import io.lodestone.restore.recover.RecoveryOverview.Remaining;
-import io.lodestone.restore.rejoin.RejoinRun;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.state.Journal;
 import io.lodestone.restore.state.Journal.Stage;
@@ -52,30 +55,31 @@ import java.util.stream.Stream;
 final class LocalHost implements RecoveryHost {
   static final int CHUNK_BYTES = 2 << 20;
 
+  private final LockedMachine locked;
   private final Machine machine;
   private final LocalMember member;
   private final Scheduler time;
   private final StateDirectory state;
   private Optional<Journal> journal;
-  private Optional<Survey> surveyed = Optional.empty();
+  private Optional<MachineSurvey> surveyed = Optional.empty();
   private Optional<PointData> source = Optional.empty();
 
-  private LocalHost(Machine machine, Environment environment, StateDirectory state)
-      throws IOException {
-    this.machine = machine;
-    this.time = environment.scheduler();
-    this.state = state;
+  private LocalHost(LockedMachine locked) throws IOException {
+    this.locked = locked;
+    this.machine = locked.machine();
+    this.time = locked.time();
+    this.state = locked.state();
+    this.member = locked.member();
     this.journal = state.journal();
-    this.member = environment.memberOn(machine, state.path());
   }
 
   static LocalHost open(Machine machine, Environment environment)
       throws IOException, InterruptedException {
-    StateDirectory state = StateDirectory.open(machine, environment.scheduler());
+    LockedMachine locked = environment.lock(machine);
     try {
-      return new LocalHost(machine, environment, state);
+      return new LocalHost(locked);
     } catch (IOException | RuntimeException e) {
-      state.close();
+      locked.close();
       throw e;
     }
   }
@@ -99,7 +103,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
-  public Survey survey(Setup setup) throws IOException, InterruptedException {
+  public MachineSurvey survey(SurveyRequest setup) throws IOException, InterruptedException {
     Optional<Journal> unfinished = journal.filter(Journal::hasStoppedServices);
     Optional<Installation> rejoining =
         state.rejoinJournal().filter(RejoinJournal::underWay).map(RejoinJournal::installation);
@@ -107,7 +111,7 @@ final class LocalHost implements RecoveryHost {
         journal.filter(last -> setup.resumes().filter(last::standsFor).isPresent());
     boolean replacedFiles =
         resumed.filter(last -> last.underWay() && state.isReplacingFiles(last.aside())).isPresent();
-    Survey found =
+    MachineSurvey found =
         member.find(
             replacedFiles ? setup.replacingFiles() : setup,
             unfinished.map(Journal::installation).or(() -> rejoining),
@@ -118,14 +122,14 @@ final class LocalHost implements RecoveryHost {
     Remaining work = remaining(resumed, found);
     boolean willStart =
         work != Remaining.NOTHING && (setup.keys().isPresent() || setup.undoes().isPresent());
-    Survey survey =
+    MachineSurvey survey =
         found.with(work).with(willStart ? member.planPreparation() : MachinePreparation.NONE);
     boolean lacksSnapshot = setup.resumes().filter(plan -> lacksSnapshot(plan, survey)).isPresent();
     surveyed = Optional.of(lacksSnapshot ? survey.withoutSnapshot() : survey);
     return surveyed.get();
   }
 
-  private boolean resumes(RecoveryPlan plan, Survey survey) {
+  private boolean resumes(RecoveryPlan plan, MachineSurvey survey) {
     // The survey has counted data in place that another plan for the same cluster has put there.
     return survey.remaining() != Remaining.EVERYTHING
         || journal
@@ -137,12 +141,12 @@ final class LocalHost implements RecoveryHost {
   }
 
   /** A member needs the point's data for its restore, and again for its proof. */
-  private boolean lacksSnapshot(RecoveryPlan plan, Survey survey) {
+  private boolean lacksSnapshot(RecoveryPlan plan, MachineSurvey survey) {
     return survey.installation().hasMember()
         && !(resumes(plan, survey) && (reached(Stage.PROVED) || Files.exists(state.received())));
   }
 
-  private Remaining remaining(Optional<Journal> resumed, Survey found) throws IOException {
+  private Remaining remaining(Optional<Journal> resumed, MachineSurvey found) throws IOException {
     if (resumed.isEmpty() || !hasInstalled()) {
       return Remaining.EVERYTHING;
     }
@@ -232,7 +236,8 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
-  public Export export(Optional<RecoveryPlan> before) throws IOException, InterruptedException {
+  public MemberExport export(Optional<RecoveryPlan> before)
+      throws IOException, InterruptedException {
     return member.export(place(before), state.exported());
   }
 
@@ -286,7 +291,7 @@ final class LocalHost implements RecoveryHost {
   @Override
   public boolean begin(RecoveryPlan plan, String name, boolean replacesRunning)
       throws IOException, InterruptedException {
-    Survey survey = surveyed.orElseThrow();
+    MachineSurvey survey = surveyed.orElseThrow();
     Installation installation = survey.installation();
     if (!resumes(plan, survey)) {
       boolean stopped = journal.filter(Journal::hasStoppedServices).isPresent();
@@ -518,7 +523,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   void cancelRejoin() throws IOException, InterruptedException {
-    RejoinRun.cancel(state.rejoinJournal().orElseThrow(), member, state);
+    locked.cancelRejoin(state.rejoinJournal().orElseThrow().installation());
   }
 
   private Journal journal() {
@@ -548,8 +553,6 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public void close() throws IOException {
-    try (state) {
-      member.close();
-    }
+    locked.close();
   }
 }

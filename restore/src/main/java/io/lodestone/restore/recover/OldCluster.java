@@ -7,6 +7,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.member.MachineSurvey;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
@@ -42,7 +43,7 @@ public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boo
    */
   static OldCluster probe(
       RecoveryHosts hosts,
-      Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys,
+      Map<RecoveryHosts.Host, MachineSurvey> surveys,
       RecordedMembers recorded,
       List<MemberList.Entry> more)
       throws IOException, InterruptedException {
@@ -64,7 +65,7 @@ public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boo
             surveys.keySet(),
             host -> host.steps().findRunning(host.equals(first) ? others : List.of()));
     boolean ownHaveLeader = true;
-    for (Map.Entry<RecoveryHosts.Host, RecoveryHost.Survey> survey : surveys.entrySet()) {
+    for (Map.Entry<RecoveryHosts.Host, MachineSurvey> survey : surveys.entrySet()) {
       RecoveryHosts.Host host = survey.getKey();
       answers
           .getOrDefault(host, List.of())

@@ -3,10 +3,10 @@ package io.lodestone.restore.recover;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.member.MachineSurvey;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.peers.Peers;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class OldClusterCheck {
 
   private final RecoveryHosts hosts;
-  private final Map<Host, Survey> surveys;
+  private final Map<Host, MachineSurvey> surveys;
   private final RecordedMembers recorded;
   private final List<MemberList.Entry> more;
 
@@ -47,7 +47,7 @@ final class OldClusterCheck {
   OldClusterCheck(
       RecoveryHosts hosts,
       RecoverySource source,
-      Map<Host, Survey> surveys,
+      Map<Host, MachineSurvey> surveys,
       RecoveryPlan.Point point,
       List<MemberSpec> planned)
       throws IOException, InterruptedException {

@@ -16,31 +16,31 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class OutageJournalStorage
     implements Operation<OutageJournalStorage.Pending, List<String>> {
-  private final RecoveryJob job;
+  private final Recovery recovery;
   private final RecoverySource source;
 
   /** Describes the journals that are ahead of the backup. */
   public record Pending(List<String> journals, List<Target> targets) implements Plan {}
 
-  OutageJournalStorage(RecoveryJob job, RecoverySource source) {
-    this.job = job;
+  OutageJournalStorage(Recovery recovery, RecoverySource source) {
+    this.recovery = recovery;
     this.source = source;
   }
 
   @Override
   public Pending plan() throws IOException, InterruptedException {
-    List<String> journals = job.outageJournals();
+    List<String> journals = recovery.outageJournals();
     if (journals.isEmpty()) {
       return new Pending(journals, List.of());
     }
-    job.requireNeeded();
+    recovery.requireNeeded();
     String location = ((RepositoryRecoverySource) source).repository().location();
     return new Pending(journals, List.of(new Target.Backup(location)));
   }
 
   @Override
   public List<String> act(Pending plan, Consent consent) throws IOException, InterruptedException {
-    job.storeOutageJournals();
+    recovery.storeOutageJournals();
     return plan.journals();
   }
 

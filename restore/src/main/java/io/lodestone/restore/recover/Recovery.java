@@ -15,6 +15,8 @@ import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.peers.MemberLogin;
+import io.lodestone.restore.plan.MachinePlan;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.rejoin.Rejoin;
@@ -49,8 +51,9 @@ import java.util.Optional;
 public final class Recovery implements Operation<RecoveryOverview, Recovery.Result>, AutoCloseable {
   private final RecoveryOptions options;
   private final RecoveryContext context;
-  private final RecoveryJob job;
+
   private final UndoJob undo;
+  private Optional<RecoveryPlanner.Planned> planned = Optional.empty();
   private Optional<RecoveryOutcome> outcome = Optional.empty();
 
   /** The members of a recovery or an undo that has run to its end, and how it turned out. */
@@ -59,7 +62,7 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
   private Recovery(RecoverySource source) {
     this.options = new RecoveryOptions(source);
     this.context = new RecoveryContext(options);
-    this.job = new RecoveryJob(options, context);
+
     this.undo = new UndoJob(options, context);
   }
 
@@ -241,14 +244,20 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
 
   /** Returns the points to choose from; none if a recovery is to be continued or joined. */
   public List<RecoveryMoment> moments() throws IOException, InterruptedException {
-    return job.moments();
+    return isDecided() ? List.of() : options.source.moments();
+  }
+
+  private boolean isDecided() throws IOException, InterruptedException {
+    return planned.isPresent() || context.planner().earlier().find(options.askedAs).isPresent();
   }
 
   /**
    * Fails if the cluster is healthy, as {@link #plan} would, but before a point has to be chosen.
    */
   public void requireNeeded() throws IOException, InterruptedException {
-    job.requireNeeded();
+    if (!options.replacesRunning && !isDecided()) {
+      context.planner().requireUnhealthy();
+    }
   }
 
   /**
@@ -256,7 +265,10 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
    * made.
    */
   public RecoveryPlan.Point currentPoint() throws IOException, InterruptedException {
-    return job.currentPoint();
+    RecoveryOverview overview = plan();
+    return overview.origin() == Origin.NEW || overview.origin() == Origin.FINISHED
+        ? overview.plan().point()
+        : options.source.recount(overview.plan().point());
   }
 
   /** Returns what a recovery or an undo leaves to a person. A failure is only a warning. */
@@ -282,12 +294,12 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
    * @param clientUrls running members, besides those that the machine and the source know
    */
   public Rejoin rejoin(List<String> clientUrls) throws IOException, InterruptedException {
-    return new Rejoin(context.openRejoin(clientUrls));
+    return context.openRejoin(clientUrls);
   }
 
   /** Returns {@link #storeOutageJournals} as an operation, whose plan names the journals. */
   public OutageJournalStorage outageJournalStorage() {
-    return new OutageJournalStorage(job, options.source);
+    return new OutageJournalStorage(this, options.source);
   }
 
   /**
@@ -295,7 +307,22 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
    * #plan} include the changes in the outage journals. Fails if the cluster is healthy.
    */
   public void storeOutageJournals() throws IOException, InterruptedException {
-    job.storeOutageJournals();
+    if (outageJournals().isEmpty()) {
+      return;
+    }
+    if (planned.isPresent()) {
+      planned.get().guard().requireStillLost();
+    } else {
+      requireNeeded();
+    }
+    context.planner().outageJournals().store();
+    planned = Optional.empty();
+  }
+
+  List<String> outageJournals() throws IOException, InterruptedException {
+    return context.planner().earlier().find(options.askedAs).isPresent()
+        ? List.of()
+        : context.planner().outageJournals().pending();
   }
 
   /** Returns the harms of the {@link #plan}. {@link #run} refuses those that are not accepted. */
@@ -309,7 +336,25 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
    */
   @Override
   public RecoveryOverview plan() throws IOException, InterruptedException {
-    return job.plan();
+    return planned().overview();
+  }
+
+  private RecoveryPlanner.Planned planned() throws IOException, InterruptedException {
+    if (planned.isEmpty()) {
+      planned =
+          Optional.of(
+              context
+                  .planner()
+                  .plan(
+                      new RecoveryPlanner.Request(
+                          options.target,
+                          options.askedAs,
+                          options.members,
+                          options.replacesRunning,
+                          options.dropsLeasedKeys,
+                          options.newRootPassword())));
+    }
+    return planned.get();
   }
 
   /**
@@ -319,7 +364,8 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
    * has begun.
    */
   public RecoveryPlan preview() throws IOException, InterruptedException {
-    return job.preview();
+    return RecoveryPlanner.preview(
+        options.source, options.target, options.askedAs, options.environment().scheduler().now());
   }
 
   /**
@@ -328,7 +374,13 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
    * already.
    */
   public Optional<HolderChanges> holderChanges() throws IOException, InterruptedException {
-    return job.holderChanges();
+    RecoveryPlan plan = plan().plan();
+    if (plan().origin() != Origin.NEW) {
+      return Optional.empty();
+    }
+    return plan.dropsLeasedKeys() || plan.point().lostRevisions() == 0
+        ? Optional.of(HolderChanges.NONE)
+        : options.source.data(plan.point()).reportingTo(options.listener).restore().holderChanges();
   }
 
   /**
@@ -343,13 +395,21 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
 
   @Override
   public Outcome<Result> run(Consent consent) throws IOException, InterruptedException {
-    return run(job.planForRun(), consent);
+    // A point may lie in an outage journal, so those are stored before the first plan is made.
+    if (planned.isEmpty()) {
+      storeOutageJournals();
+    }
+    return run(plan(), consent);
   }
 
   @Override
   public Result act(RecoveryOverview plan, Consent consent)
       throws IOException, InterruptedException {
-    return job.act(plan, consent);
+    Preconditions.checkArgument(plan.equals(plan()), "this is not the recovery's current plan");
+    options.consent = consent;
+    storeOutageJournals();
+    consent.require(plan().harms());
+    return new RecoveryRun(context.hosts(), options, List.of()).recover(planned());
   }
 
   @Override
@@ -410,7 +470,7 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
   /** Returns {@link #cancelRejoin} as an operation. */
   public Operation<Plan, Boolean> cancellingRejoin() {
     return Operation.atomic(
-        RecoveryOverview.Host.machine(options.machine.hostName()),
+        MachinePlan.machine(options.machine.hostName()),
         () -> {
           cancelRejoin();
           return true;

@@ -4,8 +4,9 @@ import com.google.common.base.Preconditions;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.rejoin.RejoinJob;
+import io.lodestone.restore.rejoin.Rejoin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -64,11 +65,11 @@ final class RecoveryContext implements AutoCloseable {
   }
 
   /** Adds what the backup knows to a rejoin, which otherwise needs no source. */
-  RejoinJob openRejoin(List<String> clientUrls) throws IOException, InterruptedException {
+  Rejoin openRejoin(List<String> clientUrls) throws IOException, InterruptedException {
     Preconditions.checkState(
         options.remoteCommands.isEmpty(), "a rejoin runs on its member's machine");
     options.source.reportTo(options.listener);
-    RecoveryHost.Setup setup = options.hostOptions().setup();
+    SurveyRequest setup = options.hostOptions().setup();
     List<MemberList.Entry> known = new ArrayList<>();
     DeletedNodes deleted = DeletedNodes.NONE;
     try {
@@ -82,16 +83,14 @@ final class RecoveryContext implements AutoCloseable {
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       options.listener.warning("continuing without the backup: " + e.getMessage());
     }
-    return RejoinJob.open(
-        options.machine,
-        new RejoinJob.Request(
+    Rejoin.Request request =
+        new Rejoin.Request(
             setup.forCluster(clientUrls.isEmpty() ? RecoverySource.urlsOf(known) : clientUrls),
             clientUrls,
             known,
             deleted,
-            options.quorumTimeout),
-        options.listener,
-        options.environment());
+            options.quorumTimeout);
+    return new Rejoin(options.environment().lock(options.machine), request, options.listener);
   }
 
   @Override

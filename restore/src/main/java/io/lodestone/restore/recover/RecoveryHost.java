@@ -3,20 +3,13 @@ package io.lodestone.restore.recover;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.BackendQuota;
-import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.kubernetes.codec.ValueSample;
 import io.lodestone.repository.MemberList;
-import io.lodestone.repository.files.KeptFile;
-import io.lodestone.restore.RecordedMembers;
-import io.lodestone.restore.machine.FileRestore;
-import io.lodestone.restore.machine.HostMap;
-import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Remark;
-import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.peers.MemberLogin;
+import io.lodestone.restore.member.MachineSurvey;
+import io.lodestone.restore.member.MemberData;
+import io.lodestone.restore.member.MemberExport;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.plan.HashProof;
 import io.lodestone.restore.plan.RecoveryPlan;
@@ -25,7 +18,6 @@ import io.lodestone.restore.swap.DataReplacement;
 import io.lodestone.revisions.StreamItem.AuthState;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,183 +46,6 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
     }
   }
 
-  /**
-   * What a recovery will work with.
-   *
-   * @param installation names one of several
-   * @param keys empty if the encryption keys need no check, as in a rejoin
-   * @param resumes the plan that is continued
-   * @param undoes the recovery that is taken back
-   * @param clusterUrls URLs of the source's members, which tell its installation from others
-   */
-  record Setup(
-      Optional<String> installation,
-      List<KeptFile> files,
-      MemberLogin login,
-      boolean replacesFiles,
-      HostMap map,
-      Optional<Keys> keys,
-      Optional<RecoveryPlan> resumes,
-      Optional<RecoveryPlan> undoes,
-      List<String> clusterUrls) {
-    public Setup(
-        Optional<String> installation,
-        List<KeptFile> files,
-        MemberLogin login,
-        boolean replacesFiles,
-        HostMap map,
-        Optional<Keys> keys,
-        Optional<RecoveryPlan> resumes,
-        Optional<RecoveryPlan> undoes) {
-      this(installation, files, login, replacesFiles, map, keys, resumes, undoes, List.of());
-    }
-
-    public Setup(
-        Optional<String> installation,
-        List<KeptFile> files,
-        MemberLogin login,
-        boolean replacesFiles,
-        HostMap map) {
-      this(
-          installation,
-          files,
-          login,
-          replacesFiles,
-          map,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
-
-    public Setup(Optional<String> installation, List<KeptFile> files, MemberLogin login) {
-      this(installation, files, login, false, HostMap.NONE);
-    }
-
-    public Setup forCluster(List<String> urls) {
-      return new Setup(installation, files, login, replacesFiles, map, keys, resumes, undoes, urls);
-    }
-
-    public Setup replacingFiles() {
-      return new Setup(installation, files, login, true, map, keys, resumes, undoes, clusterUrls);
-    }
-
-    Setup with(MemberLogin other) {
-      return new Setup(
-          installation, files, other, replacesFiles, map, keys, resumes, undoes, clusterUrls);
-    }
-
-    public Setup with(List<KeptFile> kept) {
-      return new Setup(
-          installation, kept, login, replacesFiles, map, keys, resumes, undoes, clusterUrls);
-    }
-  }
-
-  /**
-   * What the check of the API server's encryption keys needs.
-   *
-   * @param hasKeptFiles whether the machine's files were kept at the point
-   * @param filesAtPoint the encryption configurations among those
-   * @param laterFiles other versions of them that were kept
-   * @param values how the point is encrypted; empty until a survey has asked for that
-   */
-  record Keys(
-      boolean hasKeptFiles,
-      List<KeptFile> filesAtPoint,
-      List<KeptFile> laterFiles,
-      Optional<List<ValueSample>> values) {}
-
-  /**
-   * What a machine runs, and what a recovery will do there.
-   *
-   * @param needsValues whether the survey has to be repeated with {@link Keys#values}
-   * @param lacksLogin whether the member has neither a user nor root's certificate to be asked with
-   * @param lacksSnapshot what {@link #begin} will return for the plan that is resumed
-   */
-  record Survey(
-      Installation installation,
-      FileRestore.Changes files,
-      RecoveryOverview.Remaining remaining,
-      boolean needsValues,
-      List<String> warnings,
-      MachinePreparation preparation,
-      boolean lacksLogin,
-      boolean lacksSnapshot) {
-    public Survey(
-        Installation installation,
-        FileRestore.Changes files,
-        RecoveryOverview.Remaining remaining,
-        boolean needsValues,
-        List<String> warnings,
-        MachinePreparation preparation) {
-      this(installation, files, remaining, needsValues, warnings, preparation, false, false);
-    }
-
-    public Survey(
-        Installation installation,
-        FileRestore.Changes files,
-        RecoveryOverview.Remaining remaining,
-        boolean needsValues,
-        List<String> warnings) {
-      this(installation, files, remaining, needsValues, warnings, MachinePreparation.NONE);
-    }
-
-    public Survey(Installation installation, FileRestore.Changes files) {
-      this(installation, files, RecoveryOverview.Remaining.EVERYTHING, false, List.of());
-    }
-
-    public Survey(Installation installation, List<String> missingFiles) {
-      this(installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
-    }
-
-    public List<String> missingFiles() {
-      return files.missing();
-    }
-
-    /** Without a stop, no file changes but the units of the agent and the repair. */
-    public Survey with(RecoveryOverview.Remaining work) {
-      List<String> agent =
-          missingFiles().stream()
-              .filter(path -> path.equals(AgentUnit.PATH) || KeptRepair.isUnit(path))
-              .toList();
-      FileRestore.Changes changes =
-          work.stopsServices()
-              ? files
-              : new FileRestore.Changes(
-                  agent, List.of(), files.differing(), List.of(), files.renewed(), List.of());
-      return new Survey(
-          installation,
-          changes,
-          work,
-          needsValues,
-          warnings,
-          preparation,
-          lacksLogin,
-          lacksSnapshot);
-    }
-
-    Survey with(MachinePreparation planned) {
-      return new Survey(
-          installation,
-          files,
-          remaining,
-          needsValues,
-          warnings,
-          planned,
-          lacksLogin,
-          lacksSnapshot);
-    }
-
-    Survey withoutLogin() {
-      return new Survey(
-          installation, files, remaining, needsValues, warnings, preparation, true, lacksSnapshot);
-    }
-
-    Survey withoutSnapshot() {
-      return new Survey(
-          installation, files, remaining, needsValues, warnings, preparation, lacksLogin, true);
-    }
-  }
-
   /** A member that knows a leader. Its revision is 0 if unknown. */
   record Quorum(String endpoint, long revision) {
     String describe() {
@@ -238,43 +53,11 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
     }
   }
 
-  /** The last entry of a member's Raft log. */
-  record LogEnd(long term, long index) {}
-
-  /**
-   * A copy of a member's data.
-   *
-   * @param revision that of its database, which its log may exceed; 0 if it is lost or damaged
-   */
-  record MemberData(long clusterId, LogEnd logEnd, long revision) {}
-
-  /** A snapshot of the member's own data. */
-  record Export(long revision, Instant stateAt, RecordedMembers recorded) {
-    /** An export whose members are known to be these voters. */
-    public Export(long revision, Instant stateAt, List<MemberSpec> voters) {
-      this(
-          revision,
-          stateAt,
-          new RecordedMembers(
-              voters.stream()
-                  .map(
-                      voter ->
-                          new MemberList.Entry(
-                              "", voter.name(), voter.peerUrls(), List.of(), false))
-                  .toList(),
-              true));
-    }
-
-    public List<MemberSpec> members() {
-      return recorded.namedVoters();
-    }
-  }
-
   /** Waits until no other recovery works on the machine. This is the first call. */
   Status status() throws IOException, InterruptedException;
 
   /** Finds the member. Changes nothing. Must come before the calls below, except for the undo. */
-  Survey survey(Setup setup) throws IOException, InterruptedException;
+  MachineSurvey survey(SurveyRequest setup) throws IOException, InterruptedException;
 
   /** Asks the machine's member, and these others. Returns the status of those that respond. */
   List<PeerStatus> findRunning(List<MemberList.Entry> others)
@@ -300,7 +83,7 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
   Optional<AuthState> storedAuth(Optional<RecoveryPlan> before) throws IOException;
 
   /** Writes a snapshot of the data that {@link #inspect} describes. */
-  Export export(Optional<RecoveryPlan> before) throws IOException, InterruptedException;
+  MemberExport export(Optional<RecoveryPlan> before) throws IOException, InterruptedException;
 
   /** Returns the size of that snapshot. */
   long exportedBytes() throws IOException;

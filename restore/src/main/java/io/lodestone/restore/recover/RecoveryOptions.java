@@ -7,6 +7,7 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.settings.InvalidConfigException;
@@ -65,7 +66,7 @@ final class RecoveryOptions {
 
   HostOptions hostOptions() {
     return new HostOptions(
-        new RecoveryHost.Setup(installation, List.of(), login, replacesFiles, map),
+        new SurveyRequest(installation, List.of(), login, replacesFiles, map),
         restoresAgent,
         agentKeyset);
   }

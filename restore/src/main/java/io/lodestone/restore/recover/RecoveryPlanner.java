@@ -9,15 +9,16 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.V2Note;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.member.MachineSurvey;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.plan.MachinePlan;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.plan.RecoveryShortfalls;
 import io.lodestone.restore.recover.EarlierPlans.Chosen;
 import io.lodestone.restore.recover.OldClusterCheck.Guard;
-import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
-import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.Journal;
 import io.lodestone.revisions.StreamItem.AuthState;
@@ -187,12 +188,12 @@ public final class RecoveryPlanner {
     if (request.members().filter(named -> !named.equals(plan.members())).isPresent()) {
       listener.warning("the members are those of the plan that has begun, and not the named ones");
     }
-    Map<Host, Survey> surveys = surveyor.plan(plan.point(), Optional.of(plan));
+    Map<Host, MachineSurvey> surveys = surveyor.plan(plan.point(), Optional.of(plan));
     if (existing.origin() == Origin.CONTINUED) {
       Surveyor.withMembers(surveys).forEach((host, survey) -> requirePartOf(plan, host, survey));
     }
     if (existing.origin() == Origin.CONTINUED
-        && surveys.values().stream().anyMatch(Survey::lacksSnapshot)) {
+        && surveys.values().stream().anyMatch(MachineSurvey::lacksSnapshot)) {
       // A survivor's export may be gone, or on a machine that is not part of this run.
       PointData unused = source.data(plan.point());
     }
@@ -227,14 +228,16 @@ public final class RecoveryPlanner {
     }
   }
 
-  private static List<Shortfall> foreseen(Map<Host, Survey> surveys) {
+  private static List<Shortfall> foreseen(Map<Host, MachineSurvey> surveys) {
     return surveys.entrySet().stream()
         .flatMap(
-            one -> RecoveryShortfalls.notBroughtBack(one.getKey().name(), one.getValue()).stream())
+            one ->
+                RecoveryShortfalls.notBroughtBack(one.getKey().name(), one.getValue().warnings())
+                    .stream())
         .toList();
   }
 
-  private static void requirePartOf(RecoveryPlan plan, Host host, Survey survey) {
+  private static void requirePartOf(RecoveryPlan plan, Host host, MachineSurvey survey) {
     if (MemberMatch.find(host.name(), survey.installation(), plan.members()).isEmpty()) {
       throw new LodestoneException(
               "a recovery without " + host.name() + " is in progress",
@@ -262,7 +265,7 @@ public final class RecoveryPlanner {
       throws IOException, InterruptedException {
     List<Harm> ofUsers = new ArrayList<>();
     RecoveryPlan.Point point = source.planUsers(offer.point(), ofUsers::add);
-    Map<Host, Survey> surveys = surveyor.plan(point, Optional.empty());
+    Map<Host, MachineSurvey> surveys = surveyor.plan(point, Optional.empty());
     Optional<List<MemberSpec>> named = request.members();
     OldClusterCheck check = check(surveys, point, named.orElse(List.of()));
     OldCluster old = probe(check);
@@ -270,7 +273,7 @@ public final class RecoveryPlanner {
       // A living cluster matters more than the members that cannot be named.
       old.requireLost(point.revision());
     }
-    Map<Host, Survey> ofMembers = Surveyor.withMembers(surveys);
+    Map<Host, MachineSurvey> ofMembers = Surveyor.withMembers(surveys);
     List<MemberSpec> members = named.orElseGet(() -> members(ofMembers, old.members()));
     boolean wholeCluster = members.size() == ofMembers.size();
     boolean drops =
@@ -409,7 +412,7 @@ public final class RecoveryPlanner {
   }
 
   private OldClusterCheck check(
-      Map<Host, Survey> surveys, RecoveryPlan.Point point, List<MemberSpec> planned)
+      Map<Host, MachineSurvey> surveys, RecoveryPlan.Point point, List<MemberSpec> planned)
       throws IOException, InterruptedException {
     return new OldClusterCheck(hosts, source, Surveyor.withMembers(surveys), point, planned);
   }
@@ -427,8 +430,9 @@ public final class RecoveryPlanner {
     return new LostWrites(surveyor, catchUp, request, overview).find(old);
   }
 
-  private RecoveryOverview overview(RecoveryPlan plan, Origin origin, Map<Host, Survey> surveys) {
-    List<RecoveryOverview.Host> shown = new ArrayList<>();
+  private RecoveryOverview overview(
+      RecoveryPlan plan, Origin origin, Map<Host, MachineSurvey> surveys) {
+    List<MachinePlan> shown = new ArrayList<>();
     List<String> elsewhere =
         new ArrayList<>(plan.cluster().members().stream().map(MemberSpec::name).toList());
     surveys.forEach(
@@ -443,7 +447,7 @@ public final class RecoveryPlanner {
                 "two machines have the member " + member, "list each machine only once");
           }
           shown.add(
-              new RecoveryOverview.Host(
+              new MachinePlan(
                   host.name(),
                   member,
                   survey.installation(),
@@ -500,7 +504,7 @@ public final class RecoveryPlanner {
   }
 
   /** One machine takes the others from the source. Several machines are the whole cluster. */
-  private List<MemberSpec> members(Map<Host, Survey> surveys, RecordedMembers recorded) {
+  private List<MemberSpec> members(Map<Host, MachineSurvey> surveys, RecordedMembers recorded) {
     List<MemberSpec> known =
         (hosts.local().isPresent() ? recorded.voters(listener::warning) : recorded.namedVoters())
             .stream().map(surveyor.map()::rewrite).toList();

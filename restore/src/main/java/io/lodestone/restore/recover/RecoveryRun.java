@@ -10,11 +10,13 @@ import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.plan.MachinePlan;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryListener.Step;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.plan.RecoveryShortfalls;
-import io.lodestone.restore.recover.RecoveryOverview.Remaining;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.Journal;
 import java.io.IOException;
@@ -63,7 +65,7 @@ final class RecoveryRun {
     Duration quorumTimeout = options.quorumTimeout;
     RecoveryOverview overview = planned.overview();
     RecoverySource source = planned.source();
-    if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
+    if (overview.origin() != Origin.FINISHED) {
       requireLostBeforeGivingUp(planned);
       planned.plans().publish(overview);
       provide(planned, begin(planned));
@@ -121,7 +123,10 @@ final class RecoveryRun {
 
   private void checkMembers(RecoveryOverview overview, List<RecoveredMember> members)
       throws IOException, InterruptedException {
-    members.forEach(member -> RecoveryShortfalls.unproved(member).ifPresent(shortfalls::add));
+    members.forEach(
+        member ->
+            RecoveryShortfalls.unproved(member.member(), member.proof())
+                .ifPresent(shortfalls::add));
     for (RecoveryHosts.Host host : members(overview, any -> true)) {
       if (host.steps().exceedsQuota()) {
         shortfalls.add(RecoveryShortfalls.overQuota(host.name()));
@@ -157,7 +162,7 @@ final class RecoveryRun {
   }
 
   private List<RecoveryHosts.Host> having(
-      RecoveryOverview overview, Predicate<RecoveryOverview.Host> wanted) {
+      RecoveryOverview overview, Predicate<MachinePlan> wanted) {
     return IntStream.range(0, hosts.all().size())
         .filter(i -> wanted.test(overview.hosts().get(i)))
         .mapToObj(hosts.all()::get)

@@ -8,10 +8,11 @@ import io.lodestone.kubernetes.codec.ValueSample;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.kubeadm.EncryptionCheck;
+import io.lodestone.restore.member.MachineSurvey;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryHost.Setup;
-import io.lodestone.restore.recover.RecoveryHost.Survey;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
@@ -47,7 +48,7 @@ record Surveyor(
   }
 
   /** Finds the members only to ask them, with the files of that time. */
-  Map<Host, Survey> find(Instant at) throws IOException, InterruptedException {
+  Map<Host, MachineSurvey> find(Instant at) throws IOException, InterruptedException {
     List<String> urls = clusterUrls(Optional.empty(), undoes);
     return withMembers(
         survey(host -> setup(host, at, Optional.empty(), Optional.empty()).forCluster(urls)));
@@ -57,13 +58,12 @@ record Surveyor(
    * Finds out what a recovery to a point will do on each machine. Fails if a member would not
    * start, or an API server could not decrypt that point.
    */
-  Map<Host, Survey> plan(RecoveryPlan.Point point, Optional<RecoveryPlan> resumes)
+  Map<Host, MachineSurvey> plan(RecoveryPlan.Point point, Optional<RecoveryPlan> resumes)
       throws IOException, InterruptedException {
-    Map<Host, Survey> surveys = plan(point, resumes, Optional.empty());
+    Map<Host, MachineSurvey> surveys = plan(point, resumes, Optional.empty());
     surveys.values().forEach(one -> one.preparation().requireNoProblems());
     if (surveys.values().stream()
-        .anyMatch(
-            one -> one.needsValues() && one.remaining() != RecoveryOverview.Remaining.NOTHING)) {
+        .anyMatch(one -> one.needsValues() && one.remaining() != Remaining.NOTHING)) {
       listener.planning("checking that the API servers can decrypt the point");
       surveys = plan(point, resumes, Optional.of(source.data(point).sampleValues()));
     }
@@ -73,12 +73,11 @@ record Surveyor(
     return surveys;
   }
 
-  private void warnOfMissingLogin(RecoveryPlan.Point point, Map<Host, Survey> surveys)
+  private void warnOfMissingLogin(RecoveryPlan.Point point, Map<Host, MachineSurvey> surveys)
       throws IOException, InterruptedException {
     List<String> without =
         Maps.filterValues(
-                surveys,
-                one -> one.lacksLogin() && one.remaining() == RecoveryOverview.Remaining.EVERYTHING)
+                surveys, one -> one.lacksLogin() && one.remaining() == Remaining.EVERYTHING)
             .keySet()
             .stream()
             .map(Host::name)
@@ -119,7 +118,7 @@ record Surveyor(
     }
   }
 
-  private Map<Host, Survey> plan(
+  private Map<Host, MachineSurvey> plan(
       RecoveryPlan.Point point, Optional<RecoveryPlan> resumes, Optional<List<ValueSample>> values)
       throws IOException, InterruptedException {
     Instant at = undoes.map(RecoveryPlan::madeAt).orElse(point.stateAt());
@@ -135,7 +134,7 @@ record Surveyor(
         : source.clusterUrls(point);
   }
 
-  private RecoveryHost.Keys keys(Host host, Instant at, Optional<List<ValueSample>> values)
+  private SurveyRequest.Keys keys(Host host, Instant at, Optional<List<ValueSample>> values)
       throws IOException {
     String name = map().oldOf(host.name());
     List<KeptFile> then = source.files(name, at);
@@ -145,18 +144,19 @@ record Surveyor(
       later.addAll(then);
       then = List.of();
     }
-    return new RecoveryHost.Keys(
+    return new SurveyRequest.Keys(
         !then.isEmpty(),
         EncryptionCheck.configurationsIn(then),
         EncryptionCheck.configurationsIn(later),
         values);
   }
 
-  private Setup setup(
-      Host host, Instant at, Optional<RecoveryHost.Keys> keys, Optional<RecoveryPlan> resumes)
+  private SurveyRequest setup(
+      Host host, Instant at, Optional<SurveyRequest.Keys> keys, Optional<RecoveryPlan> resumes)
       throws IOException {
-    Setup chosen = undoes.isPresent() ? options.setup() : options.setupOf(host.name(), source, at);
-    return new Setup(
+    SurveyRequest chosen =
+        undoes.isPresent() ? options.setup() : options.setupOf(host.name(), source, at);
+    return new SurveyRequest(
         chosen.installation(),
         chosen.files(),
         chosen.login(),
@@ -167,9 +167,9 @@ record Surveyor(
         undoes);
   }
 
-  private Map<Host, Survey> survey(RecoveryHosts.Call<Setup> setupOf)
+  private Map<Host, MachineSurvey> survey(RecoveryHosts.Call<SurveyRequest> setupOf)
       throws IOException, InterruptedException {
-    Map<Host, Setup> setups = new LinkedHashMap<>();
+    Map<Host, SurveyRequest> setups = new LinkedHashMap<>();
     for (Host host : hosts.all()) {
       setups.put(host, setupOf.on(host));
     }
@@ -177,11 +177,11 @@ record Surveyor(
         undoes.isEmpty()
             && setups.values().stream().anyMatch(setup -> setup.files().isEmpty())
             && !source.hostsWithFiles().isEmpty();
-    Map<Host, Survey> surveys =
+    Map<Host, MachineSurvey> surveys =
         hosts.inParallel(
             hosts.all(), host -> survey(host, Objects.requireNonNull(setups.get(host)), hasFiles));
     if (withMembers(surveys).isEmpty()) {
-      Map.Entry<Host, Survey> first = surveys.entrySet().iterator().next();
+      Map.Entry<Host, MachineSurvey> first = surveys.entrySet().iterator().next();
       throw new LodestoneException(
               "no etcd is set up on "
                   + first.getKey().name()
@@ -194,11 +194,11 @@ record Surveyor(
   }
 
   /** Leaves out the machines that have only a control plane. */
-  static Map<Host, Survey> withMembers(Map<Host, Survey> surveys) {
+  static Map<Host, MachineSurvey> withMembers(Map<Host, MachineSurvey> surveys) {
     return Maps.filterValues(surveys, survey -> survey.installation().hasMember());
   }
 
-  private static Survey survey(Host host, Setup setup, boolean othersHaveFiles)
+  private static MachineSurvey survey(Host host, SurveyRequest setup, boolean othersHaveFiles)
       throws IOException, InterruptedException {
     try {
       return host.steps().survey(setup);

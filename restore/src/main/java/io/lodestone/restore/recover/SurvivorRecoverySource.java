@@ -4,11 +4,12 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.member.MemberData;
+import io.lodestone.restore.member.MemberExport;
 import io.lodestone.restore.member.PointData;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
-import io.lodestone.restore.recover.RecoveryHost.MemberData;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.StateDirectory;
@@ -129,7 +130,7 @@ final class SurvivorRecoverySource extends RecoverySource {
     requireNoTime(target, "a member");
     Host newest = newest(candidates()).host();
     listener.planning("reading " + name() + newest.name());
-    RecoveryHost.Export export = newest.steps().export(before);
+    MemberExport export = newest.steps().export(before);
     members = export.recorded();
     long revision = Math.min(export.revision(), target.revision().orElse(Long.MAX_VALUE));
     return new Offer(

@@ -6,6 +6,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Shortfall;
+import io.lodestone.restore.plan.MachinePlan;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.plan.RecoveryShortfalls;
 import java.io.IOException;
@@ -29,9 +30,7 @@ final class UndoJob implements Operation<UndoOverview, Recovery.Result> {
   public UndoOverview plan() throws IOException, InterruptedException {
     return plannedUndo()
         .overview(
-            context.hosts().all().stream()
-                .map(host -> RecoveryOverview.Host.machine(host.name()))
-                .toList());
+            context.hosts().all().stream().map(host -> MachinePlan.machine(host.name())).toList());
   }
 
   private UndoPlanner.Undo plannedUndo() throws IOException, InterruptedException {

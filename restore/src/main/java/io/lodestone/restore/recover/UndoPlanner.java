@@ -7,13 +7,14 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.member.MachineSurvey;
+import io.lodestone.restore.member.MemberData;
 import io.lodestone.restore.peers.PeerStatus;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.EarlierPlans.Chosen;
-import io.lodestone.restore.recover.RecoveryHost.Survey;
 import io.lodestone.restore.recover.RecoveryHosts.Host;
-import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.recover.RecoveryPlanner.Planned;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.Journal;
@@ -219,7 +220,7 @@ final class UndoPlanner {
       throw new Obstacle("the revision of a store's own data cannot be raised");
     }
     SurvivorRecoverySource old = oldData(undone);
-    Map<Host, Survey> surveys;
+    Map<Host, MachineSurvey> surveys;
     try {
       surveys = surveyor.forUndo(undone, old).find(undone.madeAt());
       surveys.values().forEach(one -> one.preparation().requireNoProblems());
@@ -251,7 +252,7 @@ final class UndoPlanner {
   }
 
   private Planned fromOldData(
-      RecoveryPlan undone, SurvivorRecoverySource old, Map<Host, Survey> surveys)
+      RecoveryPlan undone, SurvivorRecoverySource old, Map<Host, MachineSurvey> surveys)
       throws IOException, InterruptedException, Obstacle {
     RecoverySource.Offer offer;
     try {
@@ -290,7 +291,7 @@ final class UndoPlanner {
   private Planned fromBackup(RecoveryPlan undone)
       throws IOException, InterruptedException, Obstacle {
     Optional<Lineage> replaced = backup.history().flatMap(history -> history.replacedBy(undone));
-    Optional<RecoveryHost.MemberData> own = hosts.all().get(0).steps().inspect(Optional.of(undone));
+    Optional<MemberData> own = hosts.all().get(0).steps().inspect(Optional.of(undone));
     if (own.isEmpty()) {
       throw new Obstacle("there were no data before the recovery");
     }

@@ -3,13 +3,12 @@ package io.lodestone.restore.rejoin;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
-import io.lodestone.concurrent.Scheduler;
-import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.LocalMember;
+import io.lodestone.restore.member.LockedMachine;
 import io.lodestone.restore.member.Membership;
 import io.lodestone.restore.plan.RecoveryListener;
-import io.lodestone.restore.rejoin.Rejoin.Step;
+import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.state.RejoinJournal;
 import io.lodestone.restore.state.RejoinJournal.Stage;
 import io.lodestone.restore.state.StateDirectory;
@@ -21,11 +20,11 @@ import java.util.function.Consumer;
 
 /** Does the steps of a {@link Rejoin} that its journal does not record yet. Used once. */
 public final class RejoinRun {
-  private final Machine machine;
+  private final LockedMachine locked;
   private final StateDirectory state;
   private final LocalMember member;
   private final RecoveryListener listener;
-  private final Scheduler time;
+
   private final Consumer<Shortfall> shortfalls;
   private RejoinJournal journal;
 
@@ -35,19 +34,16 @@ public final class RejoinRun {
   }
 
   RejoinRun(
-      Machine machine,
-      StateDirectory state,
-      LocalMember member,
+      LockedMachine locked,
       RejoinJournal journal,
       RecoveryListener listener,
-      Scheduler time,
       Consumer<Shortfall> shortfalls) {
-    this.machine = machine;
-    this.state = state;
-    this.member = member;
+    this.locked = locked;
+    this.state = locked.state();
+    this.member = locked.member();
     this.journal = journal;
     this.listener = listener;
-    this.time = time;
+
     this.shortfalls = shortfalls;
   }
 
@@ -62,11 +58,11 @@ public final class RejoinRun {
     }
     if (!journal.reached(Stage.ADDED)) {
       removeOldMember(cluster, othersVote);
-      listener.rejoinStep(Step.ADD);
+      listener.rejoinStep(RejoinStep.ADD);
       journal = journal.withNewId(Long.toHexString(cluster.addLearner()));
       advance(Stage.ADDED);
     } else if (!journal.reached(Stage.STARTING)) {
-      listener.rejoinStep(Step.STOP);
+      listener.rejoinStep(RejoinStep.STOP);
       member.stop(journal.installation());
     }
     long id = Membership.parseId(journal.newId().orElseThrow());
@@ -74,7 +70,7 @@ public final class RejoinRun {
       replaceData(cluster, id);
     }
     journal = journal.withHashKv(cluster.admit(id, listener));
-    listener.rejoinStep(Step.FINISH);
+    listener.rejoinStep(RejoinStep.FINISH);
     member
         .enableUnits(state.enabledUnits(journal.aside()))
         .forEach(remark -> remark.reportTo(listener::warning, shortfalls));
@@ -93,45 +89,38 @@ public final class RejoinRun {
    */
   private void removeOldMember(Membership cluster, Precondition othersVote)
       throws IOException, InterruptedException {
-    listener.rejoinStep(Step.STOP);
+    listener.rejoinStep(RejoinStep.STOP);
     othersVote.check();
     state.write(journal);
     member.stop(journal.installation());
     if (journal.oldId().isEmpty()) {
       return;
     }
-    listener.rejoinStep(Step.REMOVE);
+    listener.rejoinStep(RejoinStep.REMOVE);
     try {
       othersVote.check();
     } catch (LodestoneException e) {
       listener.warning("the cluster has changed, so this member is started again as it was");
-      cancel(journal, member, state);
+      locked.cancelRejoin(journal.installation());
       throw e;
     }
     cluster.remove(Membership.parseId(journal.oldId().get()));
   }
 
-  /** Starts the member that a rejoin has stopped. If it was removed already, etcd refuses it. */
-  public static void cancel(RejoinJournal journal, LocalMember member, StateDirectory state)
-      throws IOException, InterruptedException {
-    member.startAsBefore(journal.installation());
-    state.deleteRejoinJournal();
-  }
-
   private void replaceData(Membership cluster, long id) throws IOException, InterruptedException {
-    listener.rejoinStep(Step.REPLACE);
+    listener.rejoinStep(RejoinStep.REPLACE);
     if (member.replacesAllFiles()) {
       state.recordReplacingFiles(journal.aside());
     }
     member.putFilesBack(state.replacedFiles(journal.aside()));
-    DataReplacement swap = journal.swapOn(machine);
+    DataReplacement swap = journal.swapOn(locked.machine());
     swap.stage(journal.installation().user(), staged -> cluster.writeEmptyLog(staged, id));
     swap.install();
     advance(Stage.STARTING);
   }
 
   private void advance(Stage stage) throws IOException {
-    journal = journal.at(stage, time.now());
+    journal = journal.at(stage, locked.time().now());
     state.write(journal);
   }
 }

@@ -1,6 +1,5 @@
 /**
  * Replaces one member of a cluster that still runs. Start at {@link
- * io.lodestone.restore.rejoin.RejoinJob}, which programs reach through {@link
  * io.lodestone.restore.rejoin.Rejoin}. {@code RemainingCluster} decides whether that is safe, and
  * {@code RejoinRun} does the steps.
  */

@@ -6,7 +6,6 @@ import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.peers.PeerStatus;
-import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.recover.OldCluster;
 import io.lodestone.restore.rejoin.RemainingCluster;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record ProgressCheck(
-    RepairSite site, StartingMember starting, MemberOpener opener, RecoveryListener listener) {
+    RepairSite site, StartingMember starting, MemberOpener opener, RepairListener listener) {
   /** The quorum is unknown before the first start that stalls, so this is reached by the third. */
   private static final int UNEXPLAINED_UNTIL_FAILURE = 2;
 

@@ -9,7 +9,6 @@ import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.SeenEntry;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.OutageJournalFiles;
 import io.lodestone.restore.recover.OutageJournals;
@@ -42,14 +41,14 @@ final class RepairBackup implements AutoCloseable {
 
   private final StartupRepair.Access access;
   private final Machine machine;
-  private final RecoveryListener listener;
+  private final RepairListener listener;
   private Optional<RepositoryRecoverySource> opened = Optional.empty();
   private Optional<Newest> newest = Optional.empty();
   private Optional<LodestoneException> failure = Optional.empty();
   private Optional<SeenEntry> seen = Optional.empty();
   private boolean read;
 
-  RepairBackup(StartupRepair.Access access, Machine machine, RecoveryListener listener) {
+  RepairBackup(StartupRepair.Access access, Machine machine, RepairListener listener) {
     this.access = access;
     this.machine = machine;
     this.listener = listener;

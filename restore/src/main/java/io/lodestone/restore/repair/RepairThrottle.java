@@ -7,7 +7,6 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.Lineage;
-import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.Refusals.Outcome;
 import io.lodestone.restore.repair.Refusals.Reason;
@@ -36,7 +35,7 @@ final class RepairThrottle {
   private final RepairSite site;
   private final String finding;
   private final RepairBackup backup;
-  private final RecoveryListener listener;
+  private final RepairListener listener;
   private final AdvisoryFile<Refusals> file;
   private final Refusals earlier;
   private Outcome outcome = Outcome.REFUSED;
@@ -44,7 +43,7 @@ final class RepairThrottle {
   /**
    * @param finding what is wrong with the data
    */
-  RepairThrottle(RepairSite site, String finding, RepairBackup backup, RecoveryListener listener) {
+  RepairThrottle(RepairSite site, String finding, RepairBackup backup, RepairListener listener) {
     this.site = site;
     this.finding = finding;
     this.backup = backup;

@@ -7,8 +7,7 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
 import io.lodestone.restore.member.Membership;
-import io.lodestone.restore.plan.RecoveryListener;
-import io.lodestone.restore.rejoin.Rejoin;
+import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.rejoin.RemainingCluster;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.RejoinJournal;
@@ -25,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * that was down, and those that run are a majority without it. Its new id keeps Raft from counting
  * on the lost log. Used once.
  */
-record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryListener listener) {
+record StartupRejoin(RepairFindings found, RepairThrottle throttle, RepairListener listener) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /**
@@ -129,7 +128,7 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryList
         found.installation().user(),
         staged -> {
           if (oldId.isPresent()) {
-            listener.rejoinStep(Rejoin.Step.REMOVE);
+            listener.rejoinStep(RejoinStep.REMOVE);
             members.remove(Membership.parseId(oldId.get()));
           }
           newId.set(members.addVoter());
@@ -138,7 +137,7 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RecoveryList
             BitnamiScripts.writeMemberId(staged.data(), newId.get());
           }
         });
-    listener.rejoinStep(Rejoin.Step.REPLACE);
+    listener.rejoinStep(RejoinStep.REPLACE);
     swap.install();
     if (found.state().isPresent()) {
       // An undo must know that the last recovery's member is gone.

@@ -39,7 +39,7 @@ import java.util.Optional;
  * Gives the only member of a cluster the newest state that the cluster really had: that of its
  * salvaged files, or of the backup. A salvage with holes is no such state. Used once.
  */
-record StartupRestore(RepairFindings found, RecoveryListener listener) {
+record StartupRestore(RepairFindings found, RepairListener listener) {
   /**
    * A person chooses between a salvage with holes, and a backup that is further behind it than
    * this.

@@ -1,6 +1,5 @@
 /**
  * Checks a member before etcd starts, and repairs it. Start at {@link
- * io.lodestone.restore.repair.RepairJob}, which programs reach through {@link
  * io.lodestone.restore.repair.StartupRepair}.
  *
  * <p>{@code RepairFindings} supplies the facts for {@link

@@ -2,8 +2,6 @@ package io.lodestone.restore.state;
 
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.rejoin.Rejoin;
-import io.lodestone.restore.repair.StartupRepair;
 import io.lodestone.restore.swap.DataReplacement;
 import java.time.Instant;
 import java.util.List;
@@ -12,14 +10,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How far a {@link Rejoin} has come. Ids are in hex. Immutable.
+ * How far a rejoin has come. Ids are in hex. Immutable.
  *
  * @param voters the client URLs of the other voters
  * @param oldId the member that is removed; empty if the cluster no longer listed it
  * @param newId present from {@link Stage#ADDED} on
  * @param aside the name of the directory, inside the data directory, that has the old data
  * @param swapInVersion1 how far the swap had come, if the journal began in version 1
- * @param hashKv present at {@link Stage#DONE}, unless a {@link StartupRepair} did the rejoin
+ * @param hashKv present at {@link Stage#DONE}, unless a repair did the rejoin
  */
 public record RejoinJournal(
     int version,

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.recover.Environment;
 import io.lodestone.restore.recover.MemberContract;
 import io.lodestone.restore.recover.Recovery;
@@ -98,11 +100,11 @@ final class InstalledMemberTest extends MemberContract {
     void happen() throws IOException, InterruptedException;
   }
 
-  private void rejoinWith(Rejoin.Step chosen, Event event) throws Exception {
+  private void rejoinWith(RejoinStep chosen, Event event) throws Exception {
     RecoveryListener listener =
         new RecoveryListener() {
           @Override
-          public void rejoinStep(Rejoin.Step step) {
+          public void rejoinStep(RejoinStep step) {
             try {
               if (step == chosen) {
                 event.happen();
@@ -114,14 +116,14 @@ final class InstalledMemberTest extends MemberContract {
         };
     try (Recovery recovery = onFirst().reportingTo(listener);
         Rejoin rejoin = recovery.rejoin(List.of())) {
-      rejoin.run();
+      rejoin.run(Consent.NONE);
     }
   }
 
   @ParameterizedTest
   @Tag("ci")
   @EnumSource(names = {"STOP", "REMOVE"})
-  void keepsQuorumIfAnotherMemberStopsAfterThePlan(Rejoin.Step step) throws Exception {
+  void keepsQuorumIfAnotherMemberStopsAfterThePlan(RejoinStep step) throws Exception {
     assertThatThrownBy(() -> rejoinWith(step, () -> cluster.get(2).systemctl("stop")))
         .isInstanceOf(LodestoneException.class);
 
@@ -135,9 +137,9 @@ final class InstalledMemberTest extends MemberContract {
         () -> {
           throw new IOException();
         };
-    assertThatThrownBy(() -> rejoinWith(Rejoin.Step.REMOVE, kill)).hasMessage("broken off");
+    assertThatThrownBy(() -> rejoinWith(RejoinStep.REMOVE, kill)).hasMessage("broken off");
     cluster.get(2).systemctl("stop");
-    assertThatThrownBy(() -> rejoinWith(Rejoin.Step.REMOVE, kill))
+    assertThatThrownBy(() -> rejoinWith(RejoinStep.REMOVE, kill))
         .hasMessageContaining("an interrupted rejoin has stopped this machine's member");
 
     try (Recovery recovery = onFirst()) {

@@ -15,8 +15,7 @@ import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.StartProblem;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.peers.MemberLogin;
-import io.lodestone.restore.recover.RecoveryHost;
-import io.lodestone.restore.recover.RecoveryOverview;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.recover.ScriptedMachine;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdRelease;
@@ -110,7 +109,7 @@ final class MachinePreparationTest {
         UNIT + ".d/harmless.conf",
         "# --force-new-cluster\nEnvironment=ETCD_FORCE_NEW_CLUSTER=false");
 
-    RecoveryHost.Survey survey = survey();
+    MachineSurvey survey = survey();
 
     assertThat(survey.missingFiles()).containsExactly(UNIT, SETTINGS, UNIT + ".d/harmless.conf");
     assertThat(survey.warnings()).singleElement().asString().contains("force.conf is not put back");
@@ -220,11 +219,10 @@ final class MachinePreparationTest {
     survey();
     member.putFilesBack(folder.resolve("saved"));
     keep(UNIT + ".d/lodestone-repair.conf", "");
-    assertThat(survey().with(RecoveryOverview.Remaining.START).missingFiles()).isEmpty();
+    assertThat(survey().with(Remaining.START).missingFiles()).isEmpty();
     assertThat(survey().warnings()).anyMatch(text -> text.contains("repair does not come back"));
     host.write("/etc/lodestone/agent.yaml", "clusters: {default: {repository: /backups}}");
-    assertThat(survey().with(RecoveryOverview.Remaining.START).missingFiles())
-        .containsExactly(repair);
+    assertThat(survey().with(Remaining.START).missingFiles()).containsExactly(repair);
 
     host.write(repair, "");
 
@@ -308,9 +306,9 @@ final class MachinePreparationTest {
   }
 
   @CanIgnoreReturnValue
-  private RecoveryHost.Survey survey() throws Exception {
+  private MachineSurvey survey() throws Exception {
     return member.find(
-        new RecoveryHost.Setup(Optional.empty(), kept, MemberLogin.NONE),
+        new SurveyRequest(Optional.empty(), kept, MemberLogin.NONE),
         Optional.empty(),
         Optional.empty());
   }

@@ -18,6 +18,7 @@ import io.lodestone.restore.drill.RehearsalCheck;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryListener.Step;
 import io.lodestone.revisions.files.DurableFiles;
@@ -131,7 +132,7 @@ final class ExternalEtcdTest {
 
     assertServes("early");
     try (Recovery again = on("cp1", "etcd1")) {
-      assertThat(again.plan().origin()).isEqualTo(RecoveryOverview.Origin.FINISHED);
+      assertThat(again.plan().origin()).isEqualTo(Origin.FINISHED);
     }
     undo();
     assertThat(plane.machine.resolve(OLD_DATA)).hasContent("retired");
@@ -223,7 +224,7 @@ final class ExternalEtcdTest {
     Files.delete(backup);
     Files.move(away, backup);
     try (Recovery again = on("etcd1", "cp1").replacingRunningCluster()) {
-      assertThat(again.plan().origin()).isEqualTo(RecoveryOverview.Origin.FINISHED);
+      assertThat(again.plan().origin()).isEqualTo(Origin.FINISHED);
       assertThat(again.plan().hosts().get(0).restoresAgent()).isTrue();
     }
   }

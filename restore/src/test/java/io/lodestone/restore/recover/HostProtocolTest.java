@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.kubernetes.codec.ValueSampler;
 import io.lodestone.restore.machine.HostMap;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.peers.MemberLogin;
 import java.io.BufferedReader;
 import java.io.StringReader;
@@ -30,10 +31,10 @@ final class HostProtocolTest {
     sampler.put(
         ByteString.copyFromUtf8("/registry/pods/shop/web"),
         ByteString.copyFromUtf8("k8s:enc:aescbc:v1:gone:" + "x".repeat(32)));
-    RecoveryHost.Keys keys =
-        new RecoveryHost.Keys(false, List.of(), List.of(), Optional.of(sampler.samples()));
-    RecoveryHost.Setup setup =
-        new RecoveryHost.Setup(
+    SurveyRequest.Keys keys =
+        new SurveyRequest.Keys(false, List.of(), List.of(), Optional.of(sampler.samples()));
+    SurveyRequest setup =
+        new SurveyRequest(
             Optional.empty(),
             List.of(),
             MemberLogin.NONE,

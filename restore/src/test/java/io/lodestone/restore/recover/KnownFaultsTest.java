@@ -124,7 +124,7 @@ final class KnownFaultsTest {
         "has ended the quorum",
         code()
             .replace(
-                RESTORE.resolve("rejoin/RejoinJob.java"),
+                RESTORE.resolve("rejoin/Rejoin.java"),
                 "() -> requireOthersVoting(planned, others)",
                 "() -> {}"));
   }
@@ -189,7 +189,7 @@ final class KnownFaultsTest {
         "etcd dies at each start",
         code()
             .replace(
-                RESTORE.resolve("repair/RepairJob.java"),
+                RESTORE.resolve("repair/StartupRepair.java"),
                 "progressCheck(access, listener).run(files)",
                 "files"));
   }

@@ -9,8 +9,10 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.member.LocalMember;
+import io.lodestone.restore.member.MemberExport;
 import io.lodestone.restore.member.Membership;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.peers.PeerStatus.State;
@@ -64,8 +66,7 @@ public abstract class MemberContract {
     machines = startCluster();
     for (Machine machine : machines) {
       LocalMember member = environment().memberOn(machine, machine.resolve("/state"));
-      RecoveryHost.Setup setup =
-          new RecoveryHost.Setup(Optional.empty(), List.of(), MemberLogin.NONE);
+      SurveyRequest setup = new SurveyRequest(Optional.empty(), List.of(), MemberLogin.NONE);
       installations.add(member.find(setup, Optional.empty(), Optional.empty()).installation());
       members.add(member);
       eventually(
@@ -213,7 +214,7 @@ public abstract class MemberContract {
     long oldId = Membership.parseId(status(0).clusterId());
     eventually(() -> assertThat(member.storedRevision(data(0))).isEqualTo(2));
     Path file = machines.get(0).resolve("/export.db");
-    RecoveryHost.Export export = member.export(data(0), file);
+    MemberExport export = member.export(data(0), file);
     assertThat(export.members()).hasSize(3);
     RecoveryPlan.Point point =
         new RecoveryPlan.Point(

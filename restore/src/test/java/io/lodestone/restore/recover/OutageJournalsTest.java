@@ -24,7 +24,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.archive.SnapshotImport;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.repair.RepairListener;
 import io.lodestone.restore.repair.StartupRepair;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repairs and recovers a member of stock etcd whose machine has an outage journal. */
 @Tag("slow")
-final class OutageJournalsTest implements RecoveryListener {
+final class OutageJournalsTest implements RepairListener {
   private static final Keyset KEYSET = Keyset.generate();
   private static final String DEFAULT = "/var/tmp/lodestone-journal.0123456789abcdef";
 

@@ -34,9 +34,11 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.systemd.AgentUnit;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.plan.HashProof;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryListener.Step;
 import io.lodestone.restore.plan.RecoveryPlan;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.restore.swap.DataSwap;
@@ -545,7 +547,7 @@ final class RecoveryTest {
     ProgramRunner.run(List.of("kill", "-STOP", Files.readString(machine.resolve("/pid")).strip()));
 
     try (Recovery recovery = fromBackup().replacingRunningCluster()) {
-      assertThat(recovery.plan().origin()).isNotEqualTo(RecoveryOverview.Origin.FINISHED);
+      assertThat(recovery.plan().origin()).isNotEqualTo(Origin.FINISHED);
     }
   }
 
@@ -664,8 +666,7 @@ final class RecoveryTest {
     breakOffBefore(Step.FINISH);
     String process = Files.readString(machine.resolve("/pid"));
     try (Recovery plain = fromBackup()) {
-      assertThat(plain.plan().hosts().get(0).remaining())
-          .isEqualTo(RecoveryOverview.Remaining.START);
+      assertThat(plain.plan().hosts().get(0).remaining()).isEqualTo(Remaining.START);
     }
 
     try (Recovery resumed = fromBackup().replacingFiles()) {
@@ -1003,7 +1004,7 @@ final class RecoveryTest {
     }
 
     try (Recovery joining = withDefaults()) {
-      assertThat(joining.plan().origin()).isEqualTo(RecoveryOverview.Origin.JOINED);
+      assertThat(joining.plan().origin()).isEqualTo(Origin.JOINED);
       assertThatThrownBy(joining::run).isInstanceOf(HarmNotAcceptedException.class);
     }
   }
@@ -1039,7 +1040,7 @@ final class RecoveryTest {
       SnapshotImport.of(List.of(folder.resolve("later.db").toString())).into(repository);
       assertThat(repository.recoveries().propose(1, plan)).isTrue();
       try (Recovery recovery = fromBackup()) {
-        assertThat(recovery.plan().origin()).isEqualTo(RecoveryOverview.Origin.JOINED);
+        assertThat(recovery.plan().origin()).isEqualTo(Origin.JOINED);
         assertThat(recovery.currentPoint().lostRevisions()).isEqualTo(1);
       }
       RecoveryPlan outdated =
@@ -1208,7 +1209,7 @@ final class RecoveryTest {
     run(fromBackup().replacingRunningCluster());
     systemctl("stop");
     try (Recovery repeated = fromBackup()) {
-      assertThat(repeated.plan().origin()).isEqualTo(RecoveryOverview.Origin.FINISHED);
+      assertThat(repeated.plan().origin()).isEqualTo(Origin.FINISHED);
     }
     DurableFiles.deleteTree(machine.resolve("/var/lib/etcd/member"));
     run(fromBackup());

@@ -25,7 +25,8 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.plan.RecoveryListener;
-import io.lodestone.restore.rejoin.Rejoin;
+import io.lodestone.restore.plan.RejoinStep;
+import io.lodestone.restore.repair.RepairListener;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.StartupRepair;
 import io.lodestone.revisions.StreamItem;
@@ -133,7 +134,7 @@ public final class RepairedCluster implements AutoCloseable {
     return StartupRepair.ofUnit(machine(member), Optional.empty())
         .run(
             () -> RecoverySource.repository(repository.toString(), keys, Optional.empty()),
-            new RecoveryListener() {
+            new RepairListener() {
               @Override
               public void repaired(RepairNote note) {
                 atStep.accept("REPORT");
@@ -151,7 +152,7 @@ public final class RepairedCluster implements AutoCloseable {
               }
 
               @Override
-              public void rejoinStep(Rejoin.Step step) {
+              public void rejoinStep(RejoinStep step) {
                 atStep.accept(step.name());
               }
             });

@@ -29,6 +29,7 @@ import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.plan.HashProof;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.users.RecordedUsers;
 import io.lodestone.restore.users.UserChanges;
@@ -172,8 +173,7 @@ final class RestoredUsersTest {
     }
     rootPassword = "new";
 
-    for (RecoveryOverview.Origin origin :
-        List.of(RecoveryOverview.Origin.NEW, RecoveryOverview.Origin.FINISHED)) {
+    for (Origin origin : List.of(Origin.NEW, Origin.FINISHED)) {
       try (Recovery recovery = recoveryToEarlyPoint().resettingRootPassword()) {
         assertThat(recovery.plan().origin()).isEqualTo(origin);
         recovery.run();

@@ -12,8 +12,12 @@ import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.LocalMember;
+import io.lodestone.restore.member.MachineSurvey;
+import io.lodestone.restore.member.MemberData;
+import io.lodestone.restore.member.MemberExport;
 import io.lodestone.restore.member.Membership;
 import io.lodestone.restore.member.PointData;
+import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.peers.PeerSearch;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.peers.Peers;
@@ -50,9 +54,9 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   }
 
   @Override
-  public RecoveryHost.Survey find(
-      RecoveryHost.Setup setup, Optional<Installation> recorded, Optional<Path> undoneFiles) {
-    return new RecoveryHost.Survey(machine.installation(), List.<String>of());
+  public MachineSurvey find(
+      SurveyRequest setup, Optional<Installation> recorded, Optional<Path> undoneFiles) {
+    return new MachineSurvey(machine.installation(), List.<String>of());
   }
 
   @Override
@@ -140,14 +144,14 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   }
 
   @Override
-  public Optional<RecoveryHost.MemberData> inspect(DataPlace place) {
+  public Optional<MemberData> inspect(DataPlace place) {
     return machine
         .copyIn(place)
         .map(
             copy ->
-                new RecoveryHost.MemberData(
+                new MemberData(
                     copy.cluster.id,
-                    new RecoveryHost.LogEnd(copy.term, copy.index),
+                    new MemberData.LogEnd(copy.term, copy.index),
                     storedRevision(place)));
   }
 
@@ -169,14 +173,14 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   }
 
   @Override
-  public RecoveryHost.Export export(DataPlace place, Path file) throws IOException {
+  public MemberExport export(DataPlace place, Path file) throws IOException {
     Copy copy = machine.copyIn(place).orElseThrow();
     Files.deleteIfExists(file);
     if (copy.corrupt) {
       throw new CorruptDataException("the database is damaged", "recover from a backup");
     }
     world.writeSnapshot(copy.data, file);
-    return new RecoveryHost.Export(
+    return new MemberExport(
         copy.data.revision(), process.now(), new RecordedMembers(copy.cluster.memberList(), true));
   }
 

@@ -10,10 +10,12 @@ import io.lodestone.concurrent.RunningJob;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
+import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.rejoin.Rejoin;
-import io.lodestone.restore.repair.RepairJob;
+import io.lodestone.restore.repair.RepairListener;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.StartupRepair;
 import io.lodestone.testkit.simulation.SimulatedDisk;
@@ -104,7 +106,7 @@ public final class SimulatedOperator {
             world.simulation.trace("  accepting " + recovery.harms());
             recovery.accepting(Consent.to(Harm.Kind.LOST_WRITES));
           }
-          if (overview.origin() == RecoveryOverview.Origin.NEW
+          if (overview.origin() == Origin.NEW
               && choice.point().isEmpty()
               && !choice.fromSurvivor()) {
             safety.plannedNewest(overview.plan(), how.machines());
@@ -192,7 +194,7 @@ public final class SimulatedOperator {
             world.simulation.trace(
                 "  " + rejoin.plan().origin() + " rejoin of " + rejoin.plan().clusterId());
             interlude.run();
-            runAsPlanned(disturbances, rejoin::run);
+            runAsPlanned(disturbances, () -> rejoin.run(Consent.NONE));
           }
         });
   }
@@ -212,7 +214,7 @@ public final class SimulatedOperator {
             process ->
                 () -> {
                   StartupRepair.Result result =
-                      new RepairJob(
+                      new StartupRepair(
                               machine.seenBy(process),
                               new SimulatedStart(world, machine),
                               new SimulatedEnvironment(world, process, how.clockError()))
@@ -303,7 +305,7 @@ public final class SimulatedOperator {
             Maps.toMap(Lists.transform(how.machines(), one -> one.name), any -> List.of()));
   }
 
-  private final class RepairProgress extends Progress {
+  private final class RepairProgress extends Progress implements RepairListener {
     private final SimulatedMachine machine;
 
     RepairProgress(SimulatedMachine machine) {
@@ -342,8 +344,8 @@ public final class SimulatedOperator {
     }
 
     @Override
-    public void rejoinStep(Rejoin.Step step) {
-      if (step == Rejoin.Step.STOP) {
+    public void rejoinStep(RejoinStep step) {
+      if (step == RejoinStep.STOP) {
         pause();
       }
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
-import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.recover.EventSequence;
 import io.lodestone.restore.recover.EventSequence.Event;
 import io.lodestone.restore.recover.ModelCluster;
@@ -17,7 +17,6 @@ import io.lodestone.restore.recover.SimulatedEnvironment;
 import io.lodestone.restore.recover.SimulatedMachine;
 import io.lodestone.restore.recover.SimulatedStart;
 import io.lodestone.restore.recover.SimulatedWorld;
-import io.lodestone.restore.rejoin.Rejoin;
 import io.lodestone.restore.state.RejoinJournal;
 import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.testkit.simulation.SimulatedProcess;
@@ -146,7 +145,7 @@ public abstract class RepairFixture {
   @CanIgnoreReturnValue
   StartupRepair.Result repair() throws IOException, InterruptedException {
     SimulatedProcess process = simulation.newProcess("repair");
-    return new RepairJob(
+    return new StartupRepair(
             machine.seenBy(process),
             starting,
             new SimulatedEnvironment(world, process, Duration.ZERO))
@@ -215,14 +214,14 @@ public abstract class RepairFixture {
     }
   }
 
-  private final class Listener implements RecoveryListener {
+  private final class Listener implements RepairListener {
     @Override
     public void step(Step step, String host) {
       reach(step.name());
     }
 
     @Override
-    public void rejoinStep(Rejoin.Step step) {
+    public void rejoinStep(RejoinStep step) {
       reach(step.name());
     }
 

@@ -15,7 +15,6 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.V2Note;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.recover.EventSequence;
 import io.lodestone.restore.recover.ModelCluster;
 import io.lodestone.restore.recover.ModelCluster.Copy;
@@ -411,7 +410,7 @@ final class RestoreGuardsTest extends RepairFixture {
   void opensOnlyRepositoryAndOnlyOnce() throws Exception {
     startWithoutBackup(1);
     Machine host = machine.seenBy(simulation.newProcess("repair"));
-    RecoveryListener silent = new RecoveryListener() {};
+    RepairListener silent = new RepairListener() {};
     try (RepairBackup repository = new RepairBackup(this::backup, host, silent);
         RepairBackup survivor = new RepairBackup(RecoverySource::survivor, host, silent)) {
       RecoverySource first = repository.source();

@@ -9,8 +9,8 @@ import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.kept.KeptUnits;
 import io.lodestone.restore.machine.kubeadm.StaticPod;
-import io.lodestone.restore.recover.RecoveryOverview;
-import io.lodestone.restore.recover.RecoveryOverview.Remaining;
+import io.lodestone.restore.plan.MachinePlan;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.revisions.files.DurableFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,13 +23,13 @@ import java.util.stream.Collectors;
 
 /** What a plan does on one machine, as the lines that a person confirms. Immutable. */
 final class HostPlan {
-  private final RecoveryOverview.Host host;
+  private final MachinePlan host;
   private final List<String> lines = new ArrayList<>();
 
   /**
    * @param afterStart what follows the start of the member, beginning with a comma
    */
-  HostPlan(RecoveryOverview.Host host, String afterStart) {
+  HostPlan(MachinePlan host, String afterStart) {
     this.host = host;
     addSteps(afterStart);
   }
@@ -55,7 +55,7 @@ final class HostPlan {
 
   private static String heading(List<HostPlan> group) {
     HostPlan first = group.get(0);
-    String on = "On " + joined(group, RecoveryOverview.Host::name);
+    String on = "On " + joined(group, MachinePlan::name);
     if (!first.host.installation().hasMember()) {
       return on
           + (group.size() == 1 ? ", a" : ", each a")
@@ -67,11 +67,11 @@ final class HostPlan {
         + " ("
         + first.role()
         + (group.size() == 1 ? "), as member " : "), as members ")
-        + joined(group, RecoveryOverview.Host::member)
+        + joined(group, MachinePlan::member)
         + ":";
   }
 
-  private static String joined(List<HostPlan> group, Function<RecoveryOverview.Host, String> name) {
+  private static String joined(List<HostPlan> group, Function<MachinePlan, String> name) {
     return group.stream().map(plan -> name.apply(plan.host)).collect(Collectors.joining(", "));
   }
 

@@ -10,13 +10,16 @@ import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.machine.ssh.SshLogin;
+import io.lodestone.restore.plan.MachinePlan;
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryListener.Step;
 import io.lodestone.restore.plan.RecoveryPlan;
+import io.lodestone.restore.plan.RejoinStep;
+import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.recover.ControlPlaneAdvice;
 import io.lodestone.restore.recover.RecoveryOutcome;
 import io.lodestone.restore.recover.RecoveryOverview;
-import io.lodestone.restore.recover.RecoveryOverview.Remaining;
 import io.lodestone.restore.recover.UndoOverview;
 import io.lodestone.restore.rejoin.Rejoin;
 import io.lodestone.restore.users.UserChanges;
@@ -79,12 +82,12 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     }
     outcome(overview);
     if (!elsewhere.isEmpty()
-        && overview.origin() != RecoveryOverview.Origin.JOINED
-        && overview.origin() != RecoveryOverview.Origin.FINISHED) {
+        && overview.origin() != Origin.JOINED
+        && overview.origin() != Origin.FINISHED) {
       line(
           "or",
           "if they are lost for good, "
-              + (overview.origin() == RecoveryOverview.Origin.NEW ? "answer no" : "--undo this")
+              + (overview.origin() == Origin.NEW ? "answer no" : "--undo this")
               + ", and make the remaining machines the whole cluster: lodestone recover --hosts "
               + overview.hosts().stream()
                   .map(host -> SshLogin.suggestedFor(host.name()))
@@ -132,7 +135,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     if (!elsewhere.isEmpty()) {
       line(
           "also",
-          (overview.origin() == RecoveryOverview.Origin.NEW
+          (overview.origin() == Origin.NEW
                   ? String.join(", ", elsewhere) + " must be recovered too: "
                   : "only if you have not done so yet on " + String.join(" or ", elsewhere) + ": ")
               + overview
@@ -156,13 +159,13 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
         + time(point.stateAt());
   }
 
-  private void steps(List<RecoveryOverview.Host> hosts, String afterStart) {
+  private void steps(List<MachinePlan> hosts, String afterStart) {
     HostPlan.merge(hosts.stream().map(host -> new HostPlan(host, afterStart)).toList())
         .forEach(err::println);
     hosts.forEach(this::remember);
   }
 
-  private void remember(RecoveryOverview.Host host) {
+  private void remember(MachinePlan host) {
     if (host.remaining() != Remaining.NOTHING && !host.installation().dependents().isEmpty()) {
       withControlPlane.add(host.name());
     }
@@ -214,7 +217,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   }
 
   @Override
-  public void rejoinStep(Rejoin.Step step) {
+  public void rejoinStep(RejoinStep step) {
     err.println(
         switch (step) {
           case STOP -> "stopping";
@@ -256,7 +259,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     RecoveryPlan plan = undo.undone();
     Optional<RecoveryOverview> raised = undo.replacement();
     err.println(
-        switch (raised.map(RecoveryOverview::origin).orElse(RecoveryOverview.Origin.NEW)) {
+        switch (raised.map(RecoveryOverview::origin).orElse(Origin.NEW)) {
           case NEW -> "The plan:";
           case JOINED -> "The plan, started by another machine:";
           case CONTINUED -> "Resuming the plan:";

@@ -17,8 +17,9 @@ import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.plan.RecoveryListener;
+import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.recover.RecoverySource;
-import io.lodestone.restore.rejoin.Rejoin;
+import io.lodestone.restore.repair.RepairListener;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.StartupRepair;
 import io.lodestone.restore.settings.AgentSettings;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 record RepairBeforeStart(
     CommandSpec command, MachineOptions machines, StartupRepair.Access repository)
-    implements StartupRepair.Access, RecoveryListener {
+    implements StartupRepair.Access, RepairListener {
 
   Ending run(OutputOption output) throws IOException, InterruptedException {
     StartupRepair repair =
@@ -133,9 +134,9 @@ record RepairBeforeStart(
   }
 
   @Override
-  public void rejoinStep(Rejoin.Step step) {
+  public void rejoinStep(RejoinStep step) {
     planning(
-        step == Rejoin.Step.REMOVE
+        step == RejoinStep.REMOVE
             ? "replacing the member in its cluster"
             : "setting the old data aside");
   }

@@ -2,9 +2,9 @@ package io.lodestone.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.recover.RecoveryOverview;
-import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;

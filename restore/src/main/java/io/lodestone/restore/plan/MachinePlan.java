@@ -1,0 +1,65 @@
+package io.lodestone.restore.plan;
+
+import io.lodestone.api.Target;
+import io.lodestone.restore.machine.FileRestore;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.MachinePreparation;
+import io.lodestone.restore.machine.kept.KeptRepair;
+import io.lodestone.restore.machine.systemd.AgentUnit;
+import java.util.List;
+
+/**
+ * What a recovery or a rejoin will do on one machine. Immutable.
+ *
+ * @param member empty if it has only a control plane
+ * @param files how its files differ from the kept ones
+ */
+public record MachinePlan(
+    String name,
+    String member,
+    Installation installation,
+    FileRestore.Changes files,
+    Remaining remaining,
+    MachinePreparation preparation) {
+  public MachinePlan(
+      String name,
+      String member,
+      Installation installation,
+      FileRestore.Changes files,
+      Remaining remaining) {
+    this(name, member, installation, files, remaining, MachinePreparation.NONE);
+  }
+
+  public MachinePlan(
+      String name, String member, Installation installation, FileRestore.Changes files) {
+    this(name, member, installation, files, Remaining.EVERYTHING);
+  }
+
+  public MachinePlan(
+      String name, String member, Installation installation, List<String> missingFiles) {
+    this(name, member, installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
+  }
+
+  public Target target() {
+    return machine(name);
+  }
+
+  public static Target machine(String name) {
+    return new Target.Named("machine", name);
+  }
+
+  /** Returns whether the backup agent is installed again. */
+  public boolean restoresAgent() {
+    return files.missing().contains(AgentUnit.PATH);
+  }
+
+  /** Returns whether automatic repair is installed again. */
+  public boolean restoresRepair() {
+    return files.missing().stream().anyMatch(KeptRepair::isUnit);
+  }
+
+  /** Returns the kept files that the machine lacks. */
+  public List<String> missingFiles() {
+    return files.missing();
+  }
+}
