@@ -337,10 +337,6 @@ final class ArchitectureTest {
         .beFreeOfCycles()
         .ignoreDependency(resideInAPackage("io.lodestone.repository"), FEATURES_OF_THE_REPOSITORY)
         .ignoreDependency(
-            resideInAPackage("io.lodestone.migrate"), resideInAPackage("io.lodestone.migrate.*"))
-        .ignoreDependency(
-            resideInAPackage("io.lodestone.client"), resideInAPackage("io.lodestone.client.follow"))
-        .ignoreDependency(
             belongToAnyOf(ObjectStores.class),
             resideInAPackage("io.lodestone.repository.objects.*"))
         .ignoreDependency(

@@ -1,11 +1,11 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
-import io.lodestone.client.KineSource;
-import io.lodestone.client.PrefixSource;
+import io.lodestone.client.follow.EtcdClusterSource;
+import io.lodestone.client.follow.KineSource;
+import io.lodestone.client.follow.PrefixSource;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.revisions.RevisionSource;
 import java.time.Clock;

@@ -2,11 +2,11 @@ package io.lodestone.replica;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.client.UserGrants;
+import io.lodestone.client.follow.EtcdClusterSource;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.peer.LearnerNetwork;

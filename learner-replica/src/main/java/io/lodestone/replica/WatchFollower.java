@@ -2,8 +2,8 @@ package io.lodestone.replica;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.auth.AuthStore;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.client.follow.EtcdClusterSource;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.stream.EngineSink;

@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.journal.MachineChange;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.Consent;
 import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Outcome;
@@ -8,17 +9,8 @@ import io.lodestone.api.Shortfall;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.RunningJob;
-import io.lodestone.concurrent.Scheduler;
-import io.lodestone.migrate.clients.ClientSwitches;
-import io.lodestone.migrate.clients.HookRunner;
-import io.lodestone.migrate.control.EtcdBackend;
-import io.lodestone.migrate.control.MigrationControl;
-import io.lodestone.migrate.control.StepOperation;
-import io.lodestone.migrate.rollback.MergeFiles;
-import io.lodestone.migrate.run.WaitNotice;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
@@ -50,52 +42,27 @@ import org.slf4j.LoggerFactory;
  * <p>Only one process at a time runs the migration. If another process calls {@link #cutOver} or
  * {@link #abort}, it sends a request to the running one.
  */
-public final class Migration {
+public abstract class Migration {
 
   /** What is left to do after a cutover, which no migration does by itself. */
   public static final String BACKUP_REMINDER =
       "point the backup agent at the destination: an agent on the source will not see"
           + " new writes";
 
-  private final MigrationOptions options;
-  private final MigrationDirectory directory;
-  private final MigrationControl control;
-
   /**
-   * @deprecated use {@link #builder(MigrationOptions)}
+   * Makes migrations. The packages below this one use its types, so {@link MigrationBuilder} finds
+   * their implementation as a service. Not for applications.
    */
-  @Deprecated
-  public Migration(MigrationOptions options, MigrationListener listener) {
-    this(options, listener, Optional.empty());
+  public interface Provider {
+    /** Without {@code ownSwitch}, the commands in the options move the clients. */
+    Migration create(
+        MigrationOptions options, MigrationListener listener, Optional<ClientSwitch> ownSwitch);
   }
 
-  /**
-   * @deprecated use {@link #builder(MigrationOptions)} and {@link MigrationBuilder#clients}
-   */
-  @Deprecated
-  public Migration(MigrationOptions options, MigrationListener listener, ClientSwitch clients) {
-    this(options, listener, Optional.of(clients));
-  }
+  private final Consent consent;
 
-  /**
-   * @param ownSwitch moves the clients; if it is empty, the commands in the options do
-   */
-  Migration(
-      MigrationOptions options, MigrationListener listener, Optional<ClientSwitch> ownSwitch) {
-    this.options = options;
-    this.directory = new MigrationDirectory(options.directory());
-    ClientSwitches clients =
-        new ClientSwitches(
-            options,
-            new HookRunner(directory.hooksLog(), Map.of(), options.timeout())
-                .in(options.commandDirectory()),
-            ownSwitch);
-    this.control =
-        new MigrationControl(
-            clients,
-            listener,
-            () -> EtcdBackend.open(options, clients.hooks()),
-            Scheduler.system());
+  protected Migration(Consent consent) {
+    this.consent = consent;
   }
 
   /**
@@ -118,29 +85,13 @@ public final class Migration {
   }
 
   /** Summarizes the journal, without asking a cluster. Fails if the migration has not begun. */
-  public MigrationReport report() throws IOException {
-    return MigrationReport.of(directory.entries());
-  }
+  public abstract MigrationReport report() throws IOException;
 
   /** Works out from the two clusters alone which one is live, as when the directory is lost. */
-  public LiveSide findLiveSide() throws InterruptedException {
-    return control.findLiveSide();
-  }
+  public abstract LiveSide findLiveSide() throws InterruptedException;
 
   /** Checks whether the migration can succeed. Changes nothing. */
-  public List<PreflightCheck> plan() throws IOException, InterruptedException {
-    String awaited =
-        options.strategy().machines().isPresent()
-            ? "the check of all machines"
-            : "the checks of "
-                + options.source().endpoints()
-                + " and "
-                + options.destination().endpoints();
-    WaitNotice notice = WaitNotice.start(() -> Optional.of(awaited));
-    try (notice) {
-      return control.plan();
-    }
-  }
+  public abstract List<PreflightCheck> plan() throws IOException, InterruptedException;
 
   /**
    * Begins, or continues where the last run ended, until the clients use the destination. Fails
@@ -165,17 +116,13 @@ public final class Migration {
    * Returns a step as an operation, whose plan names the clusters and the harms, and whose outcome
    * has the shortfalls. The other methods run these with the consent of the options.
    */
-  public Operation<Plan, MigrationReport> operation(MigrationStep step) {
-    return new StepOperation(options, control, step);
-  }
+  public abstract Operation<Plan, MigrationReport> operation(MigrationStep step);
 
   /** Returns the work that has failed, was skipped, or is not proved. Asks no cluster. */
-  public List<Shortfall> shortfalls() throws IOException {
-    return directory.shortfalls();
-  }
+  public abstract List<Shortfall> shortfalls() throws IOException;
 
   private void perform(MigrationStep step) throws IOException, InterruptedException {
-    Outcome<MigrationReport> outcome = operation(step).run(options.consent());
+    Outcome<MigrationReport> outcome = operation(step).run(consent);
     for (Shortfall shortfall : outcome.shortfalls()) {
       LoggerFactory.getLogger(Migration.class)
           .atError()
@@ -202,9 +149,7 @@ public final class Migration {
   }
 
   /** Makes {@link #run} end soon, so that another run can continue. From any thread. */
-  public void stop() {
-    control.stop();
-  }
+  public abstract void stop();
 
   /**
    * Continues to the cutover: asks the process that runs the migration, or runs it in this process
@@ -250,9 +195,7 @@ public final class Migration {
   }
 
   /** Returns what a merging rollback has changed; empty if there was no merge. */
-  public Optional<MergeReport> mergeReport() throws IOException {
-    return new MergeFiles(options.directory()).readReport();
-  }
+  public abstract Optional<MergeReport> mergeReport() throws IOException;
 
   /**
    * Ends the migration, and retires the source if the options say how. Refused while clients renew

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -320,7 +321,13 @@ public final class MigrationBuilder {
    * @throws IllegalArgumentException if the options do not fit together
    */
   public Migration build() {
-    return new Migration(options(), listener, clients);
+    return ServiceLoader.load(Migration.Provider.class, Migration.class.getClassLoader())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the jar of lodestone-migrator has lost its META-INF/services"))
+        .create(options(), listener, clients);
   }
 
   /**

@@ -33,7 +33,7 @@ public interface MigrationListener {
 
   /** Reports that a stopped source had authentication on, which a cold migration does not move. */
   default void usersLeftBehind() {
-    LoggerFactory.getLogger(ColdMigration.class)
+    LoggerFactory.getLogger(MigrationListener.class)
         .atWarn()
         .addKeyValue("hint", "set up users and authentication on the destination, if it has none")
         .log("the source had authentication on, and its users and roles are not moved");

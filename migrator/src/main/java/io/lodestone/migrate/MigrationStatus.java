@@ -42,7 +42,7 @@ public record MigrationStatus(
         : OptionalLong.empty();
   }
 
-  Map<String, Object> toMap() {
+  public Map<String, Object> toMap() {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("at", at.toString());
     map.put("phase", phase.name());
@@ -55,7 +55,7 @@ public record MigrationStatus(
     return map;
   }
 
-  static MigrationStatus of(JsonNode json) {
+  public static MigrationStatus of(JsonNode json) {
     return new MigrationStatus(
         Instant.parse(json.path("at").asText()),
         Phase.valueOf(json.path("phase").asText()),

@@ -2,6 +2,8 @@ package io.lodestone.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdRelease;

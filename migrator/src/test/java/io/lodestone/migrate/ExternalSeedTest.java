@@ -3,6 +3,7 @@ package io.lodestone.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.seed.EmptyMember;
 import io.lodestone.migrate.seed.ExternalSeed;
 import io.lodestone.migrate.seed.MemberSeed;

@@ -8,6 +8,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.migrate.directory.MigrationActivity;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.revisions.files.DurableFiles;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.migrate.MigrationOptions.Hooks;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;

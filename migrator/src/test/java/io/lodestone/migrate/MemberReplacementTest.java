@@ -10,6 +10,8 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.RunningJob;
+import io.lodestone.migrate.directory.MigrationActivity;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.metrics.MetricsServer;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.metrics.MigrationPages;
 import io.lodestone.sandbox.EtcdCluster;

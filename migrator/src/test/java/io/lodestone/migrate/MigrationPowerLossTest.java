@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.authpb.Role;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.fence.OriginalRoles;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.rollback.OverwrittenValues;

@@ -17,6 +17,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
@@ -43,7 +44,7 @@ import java.util.function.UnaryOperator;
  * A stock source, the plan of a stock destination, and a migration between them, which may run on a
  * thread of its own. The destination has mutual TLS and root's password if the source has TLS.
  */
-final class Move implements AutoCloseable {
+public final class Move implements AutoCloseable {
   /** Each hash reads a whole database. */
   private static final long HASHED_REVISIONS = 400;
 
@@ -125,7 +126,7 @@ final class Move implements AutoCloseable {
   }
 
   /** Connects to members of {@link SecuredEtcd}, for the test's own calls. */
-  static EtcdConnection connect(List<String> endpoints) {
+  public static EtcdConnection connect(List<String> endpoints) {
     return EtcdConnection.open(Secured.withRootCertificate(endpoints));
   }
 
@@ -385,7 +386,7 @@ final class Move implements AutoCloseable {
     return MigrationReport.of(new MigrationDirectory(directory).entries());
   }
 
-  static long put(EtcdConnection cluster, String key, String value) {
+  public static long put(EtcdConnection cluster, String key, String value) {
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(key))
@@ -394,7 +395,7 @@ final class Move implements AutoCloseable {
     return cluster.write(KVGrpc.getPutMethod(), put).getHeader().getRevision();
   }
 
-  static String get(EtcdConnection cluster, String key) {
+  public static String get(EtcdConnection cluster, String key) {
     RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     return cluster.read(KVGrpc.getRangeMethod(), get).getKvs(0).getValue().toStringUtf8();
   }

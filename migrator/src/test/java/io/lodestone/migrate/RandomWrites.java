@@ -14,14 +14,14 @@ import io.lodestone.client.EtcdConnection;
 import java.util.Random;
 
 /** Transactions of puts and deletes of a few keys, some with a lease that outlives any test. */
-final class RandomWrites {
+public final class RandomWrites {
   private static final int KEYS = 90;
   private static final long TTL_SECONDS = 6_000;
 
   private RandomWrites() {}
 
   /** Writes until the cluster is at {@code revision}; returns the lease. */
-  static LeaseId until(EtcdConnection cluster, long revision) {
+  public static LeaseId until(EtcdConnection cluster, long revision) {
     Random random = new Random(revision);
     LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
     long lease = cluster.write(LeaseGrpc.getLeaseGrantMethod(), grant).getID();

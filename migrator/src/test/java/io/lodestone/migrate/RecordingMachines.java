@@ -1,7 +1,8 @@
 package io.lodestone.migrate;
 
-import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.clients.HookRunner;
+import io.lodestone.migrate.journal.MachineChange;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

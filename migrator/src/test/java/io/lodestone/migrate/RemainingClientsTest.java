@@ -13,6 +13,8 @@ import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.migrate.directory.MigrationActivity;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;

@@ -11,6 +11,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;

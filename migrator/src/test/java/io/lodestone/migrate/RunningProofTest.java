@@ -10,6 +10,8 @@ import io.lodestone.api.etcdserverpb.AuthRoleAddRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.CompactionProbe;
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Phase;

@@ -7,6 +7,8 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.cluster.Cluster;
 import io.lodestone.migrate.cluster.RemoteCluster;
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.simulation.TransferContract;

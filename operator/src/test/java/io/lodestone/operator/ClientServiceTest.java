@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
-import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.operator.migration.LocalMigrationWorkers;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.concurrent.Scheduler;
-import io.lodestone.migrate.MachineChange;
-import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.RemainingClients.Connections;
+import io.lodestone.migrate.journal.MachineChange;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -630,7 +630,7 @@ public final class EtcdConnection implements AutoCloseable {
     }
   }
 
-  /** Whether the server is kine, which {@link KineSource} reads. Asks if that is not known yet. */
+  /** Whether the server is kine, which {@code KineSource} reads. Asks if that is not known yet. */
   public boolean isKine() {
     return clusterId() != 0 && identity.isKine();
   }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Settings of an {@link EtcdClusterSource}, which follows the changes of a running cluster.
+ * Settings of an {@code EtcdClusterSource}, which follows the changes of a running cluster.
  * Immutable.
  *
  * @param spoolDirectory for snapshots and for changes that were not read yet; each stream makes a

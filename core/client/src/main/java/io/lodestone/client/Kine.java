@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 @Internal
 public final class Kine {
   /** All keys of Kubernetes and k3s. kine has no range without an end, and keys of its own. */
-  static final KeyRange KEYS = KeyRange.prefix(ByteString.copyFromUtf8("/"));
+  public static final KeyRange KEYS = KeyRange.prefix(ByteString.copyFromUtf8("/"));
 
   /** The object whose UID tells one Kubernetes cluster from another. */
   static final RangeRequest SYSTEM_NAMESPACE =
@@ -77,7 +77,7 @@ public final class Kine {
   }
 
   /** Stands for a revision that changed none of {@link #KEYS}, as in kine's own table. */
-  static RevisionRecord gap(long revision) {
+  public static RevisionRecord gap(long revision) {
     return RevisionRecord.delete(
         new Revision(revision, 0), GAP.concat(ByteString.copyFromUtf8(Long.toString(revision))));
   }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Reads a snapshot file as a source of revisions. The program that creates an {@link
+ * Reads a snapshot file as a source of revisions. The program that creates an {@code
  * EtcdClusterSource} provides the decoder, since the client knows no file formats.
  */
 @FunctionalInterface

@@ -1,7 +1,6 @@
 /**
  * The client for running etcd clusters. {@link io.lodestone.client.EtcdConnection} reaches the
- * members, {@link io.lodestone.client.EtcdClusterSource} follows all their changes as a stream of
- * revisions.
+ * members, {@code EtcdClusterSource} follows all their changes as a stream of revisions.
  *
  * <p>Start reading at {@code EtcdClusterSource}, then {@code ResumingWatcher} (the thread that
  * keeps the watch alive), {@code Spool} (the queue to the reader) and {@code ClusterRevisionStream}
@@ -25,8 +24,8 @@
  * polls leases, the compact revision and users, and a third downloads a snapshot while the watch
  * goes on.
  *
- * <p>Subpackages: {@code follow} has those threads, {@code spool} that queue, {@code transport} the
- * additions to gRPC, and {@code tree} lists keys as folders.
+ * <p>Subpackages: {@code follow} has the sources and those threads, {@code spool} that queue,
+ * {@code transport} the additions to gRPC, and {@code tree} lists keys as folders.
  *
  * <h2>Classes by job</h2>
  *
@@ -40,16 +39,16 @@
  *   <li><b>Send requests and report failures.</b> {@link RetryingCalls}, {@link PagedRange}, {@link
  *       StreamingResponses}, {@link UnavailableException}, {@link ClientRemedy}, {@link
  *       ClusterSide}. Internal: {@code CallFailures}.
- *   <li><b>Follow a cluster.</b> {@link EtcdClusterSource}, {@link FollowOptions}. Internal: {@code
+ *   <li><b>Follow a cluster.</b> {@code EtcdClusterSource}, {@link FollowOptions}. Internal: {@code
  *       ClusterRevisionStream}.
  *   <li><b>Keep a watch open.</b> {@link KeyspaceWatch}. Internal: {@code ResumingWatcher}, {@code
  *       WatchRetryPolicy}, {@code WatchFragmentationChoice}.
  *   <li><b>Poll what a watch does not report.</b> {@link UserGrants}. Internal: {@code AuthProbe},
  *       {@code ClusterStatePoller}, {@code PolledClusterState}, {@code LeaseTracker}.
- *   <li><b>Download snapshots.</b> {@link ClusterSnapshotSource}, {@link SnapshotDecoder}, {@link
+ *   <li><b>Download snapshots.</b> {@code ClusterSnapshotSource}, {@link SnapshotDecoder}, {@link
  *       SnapshotProgress}. Internal: {@code SnapshotCapture}, {@code SnapshotDownload}, {@code
  *       SnapshotDelivery}.
- *   <li><b>Read a prefix or kine.</b> {@link PrefixSource}, {@link PrefixSnapshotSource}, {@link
+ *   <li><b>Read a prefix or kine.</b> {@code PrefixSource}, {@code PrefixSnapshotSource}, {@code
  *       KineSource}. Internal: {@code PrefixStream}, {@code PrefixSnapshotReader}, {@code Kine}.
  *   <li><b>Examine a cluster.</b> {@link QuorumProbe}, {@link CompactionProbe}, {@link
  *       DivergenceProbe}, {@link CommonRevision}, {@link LeaseReader}, {@link KeysWithoutLease},

@@ -25,14 +25,14 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /** Reads a stream, holds every item against the contract, and keeps what it adds up to. */
-final class Collected {
+public final class Collected {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  final NavigableMap<Revision, RevisionRecord> rows = new TreeMap<>();
-  final Map<LeaseId, LeaseState> leases = new HashMap<>();
-  final List<BaseStart> bases = new ArrayList<>();
-  final List<Complete> marks = new ArrayList<>();
-  long compacted = -1;
+  public final NavigableMap<Revision, RevisionRecord> rows = new TreeMap<>();
+  public final Map<LeaseId, LeaseState> leases = new HashMap<>();
+  public final List<BaseStart> bases = new ArrayList<>();
+  public final List<Complete> marks = new ArrayList<>();
+  public long compacted = -1;
 
   private final RevisionStream stream;
   private final StreamOrder order;
@@ -42,23 +42,23 @@ final class Collected {
     this.order = order;
   }
 
-  static Collected atBase(RevisionStream stream) {
+  public static Collected atBase(RevisionStream stream) {
     return new Collected(stream, StreamOrder.atBase());
   }
 
-  static Collected after(long revision, RevisionStream stream) {
+  public static Collected after(long revision, RevisionStream stream) {
     return new Collected(stream, StreamOrder.after(revision));
   }
 
-  long complete() {
+  public long complete() {
     return order.completeRevision();
   }
 
-  Collected readTo(long revision) throws Exception {
+  public Collected readTo(long revision) throws Exception {
     return readUntil(() -> order.atBoundary() && complete() >= revision);
   }
 
-  Collected readUntil(BooleanSupplier enough) throws Exception {
+  public Collected readUntil(BooleanSupplier enough) throws Exception {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!enough.getAsBoolean()) {
       Optional<StreamItem> item = stream.poll(Duration.ofMillis(100));
@@ -90,7 +90,7 @@ final class Collected {
     }
   }
 
-  RowScan scan() {
+  public RowScan scan() {
     return visitor -> {
       for (RevisionRecord row : rows.values()) {
         if (!visitor.row(row)) {

@@ -2,6 +2,7 @@ package io.lodestone.client;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.client.follow.EtcdClusterSource;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.files.BulkWork;

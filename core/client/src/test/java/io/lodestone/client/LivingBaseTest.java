@@ -7,6 +7,7 @@ import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
+import io.lodestone.client.follow.EtcdClusterSource;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;

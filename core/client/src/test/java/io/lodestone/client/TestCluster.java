@@ -8,6 +8,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
+import io.lodestone.client.follow.EtcdClusterSource;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -22,7 +23,7 @@ public final class TestCluster implements AutoCloseable {
   public final EtcdConnection connection;
   private final Path folder;
 
-  TestCluster(EtcdCluster etcd, Path folder) {
+  public TestCluster(EtcdCluster etcd, Path folder) {
     this.etcd = etcd;
     this.folder = folder;
     this.connection = EtcdConnection.open(options(etcd));
@@ -34,7 +35,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Both lines that are followed in the field. */
-  static Stream<EtcdRelease> releases() {
+  public static Stream<EtcdRelease> releases() {
     return Stream.of(EtcdRelease.of("3.4"), EtcdRelease.of("3.5"));
   }
 
@@ -42,11 +43,11 @@ public final class TestCluster implements AutoCloseable {
     return ClientOptions.of(etcd.endpoints().toArray(String[]::new));
   }
 
-  EtcdClusterSource living() {
+  public EtcdClusterSource living() {
     return living(connection, follow());
   }
 
-  EtcdClusterSource living(EtcdConnection through, FollowOptions options) {
+  public EtcdClusterSource living(EtcdConnection through, FollowOptions options) {
     return new EtcdClusterSource(
         through, new RevisionOnlyDecoder(etcd.release()), options, Clock.systemUTC());
   }
@@ -60,16 +61,16 @@ public final class TestCluster implements AutoCloseable {
     return connection.endpoints().get(0);
   }
 
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
 
-  long put(String key, String value) {
+  public long put(String key, String value) {
     PutRequest request = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();
     return connection.write(KVGrpc.getPutMethod(), request).getHeader().getRevision();
   }
 
-  long putTogether(int keys, ByteString value) {
+  public long putTogether(int keys, ByteString value) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < keys; i++) {
       txn.addSuccess(
@@ -80,7 +81,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Asks the server for its hash at {@code revision} and computes ours over the same rows. */
-  void assertSameHash(Collected collected, long revision) throws Exception {
+  public void assertSameHash(Collected collected, long revision) throws Exception {
     HashKVResponse theirs = connection.hashKv(endpoint(), revision);
     assertThat(HashKv.of(collected.scan(), theirs.getCompactRevision(), revision).hash())
         .as("HashKV at %d of %d", revision, collected.complete())

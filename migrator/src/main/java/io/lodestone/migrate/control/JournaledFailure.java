@@ -3,7 +3,7 @@ package io.lodestone.migrate.control;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.client.ClientRemedy;
-import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.rollback.Rollback;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.lodestone.migrate.control;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.Lifecycle;
 import io.lodestone.migrate.journal.Stage;

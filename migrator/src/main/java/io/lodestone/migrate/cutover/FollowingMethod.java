@@ -2,7 +2,7 @@ package io.lodestone.migrate.cutover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.CompactionProbe;
-import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.follow.DestinationReplay;
 import io.lodestone.migrate.follow.RunningDestination;
 import io.lodestone.migrate.journal.Phase;

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.json.JsonMappers;
-import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;

@@ -17,7 +17,6 @@ import static io.lodestone.migrate.journal.Stage.SWITCHING;
 
 import com.google.common.collect.ImmutableTable;
 import com.google.common.collect.Table;
-import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,8 @@
 package io.lodestone.migrate.journal;
 
 import com.google.common.base.Splitter;
-import io.lodestone.migrate.MachineChange;
-import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -140,7 +139,7 @@ public final class MachineHistory {
   }
 
   /** Describes each step that was given up. */
-  List<String> skipped() {
+  public List<String> skipped() {
     return newest.values().stream()
         .filter(entry -> entry.event() == Event.SKIPPED_MACHINE)
         .map(entry -> entry.facts().getOrDefault("message", entry.fact("member")))

@@ -36,7 +36,7 @@ public record Position(
     return position;
   }
 
-  Position after(JournalEntry entry) {
+  public Position after(JournalEntry entry) {
     Stage next = Lifecycle.after(stage, entry);
     String held = entry.facts().get(LEASES_HELD);
     return new Position(

@@ -2,10 +2,10 @@ package io.lodestone.migrate.lateseed;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.clients.HookRunner;
 import io.lodestone.migrate.cutover.FenceAndDrain;
 import io.lodestone.migrate.cutover.NewClusterMethod;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.follow.CatchUpReplication;
 import io.lodestone.migrate.follow.DestinationReplay;
 import io.lodestone.migrate.follow.LeasesAndCompaction;

@@ -1,9 +1,9 @@
 package io.lodestone.migrate.members;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.migrate.MachineChange;
 import io.lodestone.migrate.Machines;
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.journal.MachineChange;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.lodestone.migrate.members;
 
-import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.Machines;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.run.RunContext;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.lodestone.migrate.metrics;
 
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationReport.PhaseTime;
 import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationState;

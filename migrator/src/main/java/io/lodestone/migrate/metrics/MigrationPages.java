@@ -1,7 +1,7 @@
 package io.lodestone.migrate.metrics;
 
 import io.lodestone.metrics.MetricsServer;
-import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.prometheus.metrics.exporter.httpserver.DefaultHandler;
 import io.prometheus.metrics.exporter.httpserver.HealthyHandler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

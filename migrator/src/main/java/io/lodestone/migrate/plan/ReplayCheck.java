@@ -2,11 +2,11 @@ package io.lodestone.migrate.plan;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.RangeResponse;
-import io.lodestone.client.ClusterSnapshotSource;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.client.follow.ClusterSnapshotSource;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;

@@ -3,7 +3,7 @@ package io.lodestone.migrate.rollback;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
-import io.lodestone.migrate.MigrationActivity;
+import io.lodestone.migrate.directory.MigrationActivity;
 import io.lodestone.migrate.leases.LeaseGuard;
 import io.lodestone.migrate.plan.WaitEstimate;
 import io.lodestone.migrate.run.RunContext;

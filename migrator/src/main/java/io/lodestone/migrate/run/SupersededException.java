@@ -1,7 +1,7 @@
 package io.lodestone.migrate.run;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 
 /** Ends a step, because the operator has asked for another way to end the migration. */

@@ -1,8 +1,8 @@
 package io.lodestone.migrate.run;
 
-import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.VerificationException;
+import io.lodestone.migrate.directory.MigrationRequest;
 import java.io.IOException;
 import java.util.Optional;
 

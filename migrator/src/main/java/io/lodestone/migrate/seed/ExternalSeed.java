@@ -2,10 +2,10 @@ package io.lodestone.migrate.seed;
 
 import io.lodestone.api.Harm;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.cluster.PeerPorts;
 import io.lodestone.migrate.cluster.Strangers;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Phase;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientRemedy;
-import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

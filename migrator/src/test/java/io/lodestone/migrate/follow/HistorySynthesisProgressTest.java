@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.run.MigrationStateTracker;

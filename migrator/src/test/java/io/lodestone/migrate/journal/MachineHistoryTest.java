@@ -3,10 +3,9 @@ package io.lodestone.migrate.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.migrate.MachineChange;
-import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -4,8 +4,8 @@ import static io.lodestone.migrate.simulation.ScriptedMigration.LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.migrate.FenceKind;
-import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.cluster.LeaseTtl;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.follow.FastSource;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;

@@ -1,6 +1,6 @@
 package io.lodestone.migrate.simulation;
 
-import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.simulation.Operator.Command;

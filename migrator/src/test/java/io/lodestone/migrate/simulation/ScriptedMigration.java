@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LeaseId;
-import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationState;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.lodestone.migrate.LiveSide;
-import io.lodestone.migrate.MigrationDirectory;
-import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.cluster.Cluster;
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.simulation.TransferContract.Method;
 import io.lodestone.testkit.simulation.SimulatedProcess;

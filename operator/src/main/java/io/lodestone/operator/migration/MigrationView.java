@@ -1,11 +1,11 @@
 package io.lodestone.operator.migration;
 
-import io.lodestone.migrate.MigrationActivity;
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
-import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.RemainingClients;
+import io.lodestone.migrate.directory.MigrationActivity;
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;

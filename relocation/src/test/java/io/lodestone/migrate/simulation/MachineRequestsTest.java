@@ -2,10 +2,10 @@ package io.lodestone.migrate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.migrate.MachineChange;
-import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.MachineChange;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import io.lodestone.migrate.journal.MachineHistory;
 import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.simulation.Operator.Command;

@@ -1,7 +1,7 @@
 package io.lodestone.migrate.simulation;
 
-import io.lodestone.migrate.MachineChange;
-import io.lodestone.migrate.MachineChange.Kind;
+import io.lodestone.migrate.journal.MachineChange;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.simulation.Operator.Command;

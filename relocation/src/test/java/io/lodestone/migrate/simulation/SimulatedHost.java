@@ -2,9 +2,9 @@ package io.lodestone.migrate.simulation;
 
 import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.migrate.MachineChange;
-import io.lodestone.migrate.MachineChange.Kind;
 import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.journal.MachineChange;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import io.lodestone.migrate.simulation.ReplacementWorld.State;
 import io.lodestone.relocation.host.ApiServerPod;
 import io.lodestone.relocation.host.ClusterRef;

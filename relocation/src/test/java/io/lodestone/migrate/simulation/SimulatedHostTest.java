@@ -2,8 +2,8 @@ package io.lodestone.migrate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.migrate.MachineChange;
-import io.lodestone.migrate.MachineChange.Kind;
+import io.lodestone.migrate.journal.MachineChange;
+import io.lodestone.migrate.journal.MachineChange.Kind;
 import io.lodestone.relocation.host.ClusterRef;
 import io.lodestone.testkit.simulation.SimulatedProcess;
 import io.lodestone.testkit.simulation.Simulation;

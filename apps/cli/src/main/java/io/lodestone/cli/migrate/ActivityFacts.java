@@ -1,8 +1,8 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.Report;
-import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.migrate.RemainingClients;
+import io.lodestone.migrate.directory.MigrationActivity;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

@@ -13,7 +13,6 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.KeyspaceWatch;
 import io.lodestone.client.Kine;
-import io.lodestone.client.PrefixSource;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.client.spool.Spool;
 import io.lodestone.client.spool.SpooledItem;

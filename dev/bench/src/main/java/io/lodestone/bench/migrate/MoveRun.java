@@ -1,10 +1,10 @@
 package io.lodestone.bench.migrate;
 
 import io.lodestone.bench.MeasuredProcess;
-import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
-import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationRequest;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.cold;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

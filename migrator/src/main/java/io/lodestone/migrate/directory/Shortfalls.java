@@ -1,9 +1,12 @@
-package io.lodestone.migrate.journal;
+package io.lodestone.migrate.directory;
 
 import io.lodestone.api.Shortfall;
 import io.lodestone.migrate.MigrationReport;
-import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.MachineHistory;
+import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.util.ArrayList;
 import java.util.List;

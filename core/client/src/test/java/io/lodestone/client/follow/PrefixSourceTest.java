@@ -1,10 +1,16 @@
-package io.lodestone.client;
+package io.lodestone.client.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.client.RefusingMember;
+import io.lodestone.client.SnapshotProgress;
+import io.lodestone.client.TestCluster;
 import io.lodestone.revisions.CheckedStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;

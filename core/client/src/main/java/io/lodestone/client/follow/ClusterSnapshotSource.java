@@ -1,9 +1,13 @@
-package io.lodestone.client;
+package io.lodestone.client.follow;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
-import io.lodestone.client.follow.SnapshotCapture;
-import io.lodestone.client.follow.SnapshotDelivery;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.client.SnapshotDecoder;
+import io.lodestone.client.SnapshotDownload;
+import io.lodestone.client.UnavailableException;
 import io.lodestone.client.spool.PendingSnapshot;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionSource;

@@ -1,10 +1,9 @@
-package io.lodestone.client;
+package io.lodestone.client.follow;
 
 import io.lodestone.api.LeaseId;
-import io.lodestone.client.follow.ClusterRevisionStream;
-import io.lodestone.client.follow.ClusterStatePoller;
-import io.lodestone.client.follow.PolledClusterState;
-import io.lodestone.client.follow.ResumingWatcher;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.client.SnapshotDecoder;
 import io.lodestone.client.spool.Spool;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;

@@ -1,5 +1,6 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.directory;
 
+import io.lodestone.migrate.RemainingClients;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

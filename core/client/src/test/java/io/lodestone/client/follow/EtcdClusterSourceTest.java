@@ -1,4 +1,4 @@
-package io.lodestone.client;
+package io.lodestone.client.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +15,9 @@ import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
-import io.lodestone.client.follow.ClusterRevisionStream;
+import io.lodestone.client.Collected;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.client.TestCluster;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.End;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.journal;
 
 import org.jspecify.annotations.NullMarked;
 

@@ -1,4 +1,4 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.cold;
 
 import io.lodestone.migrate.follow.RaftIndexes;
 import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,8 @@
-package io.lodestone.migrate.run;
+package io.lodestone.migrate.directory;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.RecordCodec;
-import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -33,7 +32,7 @@ public record ActivityFile(Path directory, Scheduler scheduler) {
     return directory.resolve("activity.json");
   }
 
-  void write(MigrationActivity activity) throws IOException {
+  public void write(MigrationActivity activity) throws IOException {
     Path temporary = directory.resolve("activity.json.new");
     Files.deleteIfExists(temporary);
     Files.write(PrivateFiles.createFile(temporary), CODEC.write(activity));
@@ -43,14 +42,14 @@ public record ActivityFile(Path directory, Scheduler scheduler) {
   }
 
   /** Shows that the process lives, although it cannot write. That needs no space. */
-  void touch() throws IOException {
+  public void touch() throws IOException {
     if (Files.notExists(file())) {
       Path unused = PrivateFiles.createFile(file());
     }
     Files.setLastModifiedTime(file(), FileTime.from(scheduler.now()));
   }
 
-  void delete() throws IOException {
+  public void delete() throws IOException {
     Files.deleteIfExists(file());
   }
 

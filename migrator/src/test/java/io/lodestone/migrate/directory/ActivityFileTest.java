@@ -1,10 +1,8 @@
-package io.lodestone.migrate.run;
+package io.lodestone.migrate.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.concurrent.Scheduler;
-import io.lodestone.migrate.MigrationActivity;
-import io.lodestone.migrate.MigrationDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

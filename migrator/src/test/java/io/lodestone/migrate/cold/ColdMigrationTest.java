@@ -1,4 +1,4 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.cold;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +8,12 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.LogEnd;
 import io.lodestone.etcdfile.member.MemberDirectorySource;
-import io.lodestone.migrate.ColdMigration.Moved;
+import io.lodestone.migrate.MigrationListener;
+import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.Move;
+import io.lodestone.migrate.RandomWrites;
+import io.lodestone.migrate.Secured;
+import io.lodestone.migrate.cold.ColdMigration.Moved;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.DurableFiles;

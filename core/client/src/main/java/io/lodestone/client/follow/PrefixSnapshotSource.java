@@ -1,9 +1,11 @@
-package io.lodestone.client;
+package io.lodestone.client.follow;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.client.follow.PrefixSnapshotReader;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.client.UnavailableException;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.directory;
 
 import java.util.Locale;
 

@@ -1,4 +1,4 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.directory;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,13 +8,12 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Position;
-import io.lodestone.migrate.journal.Shortfalls;
 import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.remedy.MigrationRemedy;
-import io.lodestone.migrate.run.ActivityFile;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.CharConversionException;
@@ -285,12 +284,12 @@ public final class MigrationDirectory {
     }
   }
 
-  Path hooksLog() {
+  public Path hooksLog() {
     return path.resolve("hooks.log");
   }
 
   /** The file with the source's data in a cold migration. It is complete, or does not exist. */
-  Path coldSource() {
+  public Path coldSource() {
     return path.resolve("source.db");
   }
 

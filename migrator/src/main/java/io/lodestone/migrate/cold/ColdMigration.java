@@ -1,4 +1,4 @@
-package io.lodestone.migrate;
+package io.lodestone.migrate.cold;
 
 import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
@@ -21,8 +21,11 @@ import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.migrate.MigrationDirectory.Lock;
+import io.lodestone.migrate.MigrationListener;
+import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.cluster.Strangers;
+import io.lodestone.migrate.directory.MigrationDirectory;
+import io.lodestone.migrate.directory.MigrationDirectory.Lock;
 import io.lodestone.migrate.follow.HistorySynthesisProgress;
 import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.follow.SnapshotFileBuffer;

@@ -1,8 +1,9 @@
-package io.lodestone.client;
+package io.lodestone.client.follow;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.client.follow.PrefixStream;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Complete;
