@@ -36,8 +36,8 @@ import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.keys.KeyRestore;
 import io.lodestone.restore.keys.SelectedKeys;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.Platform;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.platform.Platform;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.rejoin.Rejoin;
 import io.lodestone.restore.repair.RepairDecision;
@@ -339,9 +339,6 @@ final class ArchitectureTest {
         .ignoreDependency(
             belongToAnyOf(ObjectStores.class),
             resideInAPackage("io.lodestone.repository.objects.*"))
-        .ignoreDependency(
-            resideInAPackage("io.lodestone.restore.machine"),
-            resideInAPackage("io.lodestone.restore.machine.*"))
         .check(program);
   }
 

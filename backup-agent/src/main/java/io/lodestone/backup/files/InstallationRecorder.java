@@ -5,10 +5,11 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ public final class InstallationRecorder {
           new InstallationFinder(machine)
               .all().stream().filter(member -> member.installation().member().wanted()).toList();
       for (MemberDescription member : ofCluster(running)) {
-        InstallationRecord.save(machine, member, ask().clusterId());
+        InstallationRecords.save(machine, member, ask().clusterId());
       }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       LOG.atWarn()

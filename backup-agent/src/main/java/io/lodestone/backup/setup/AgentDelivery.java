@@ -14,13 +14,14 @@ import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.access.AgentVariables;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.kubeadm.StaticPod;
+import io.lodestone.restore.machine.controlplane.StaticPod;
+import io.lodestone.restore.machine.find.AgentInstaller;
+import io.lodestone.restore.machine.find.InstallationFinder;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
-import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
+import io.lodestone.restore.machine.units.SystemdService;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -169,7 +170,7 @@ public final class AgentDelivery {
     if (installed) {
       new SystemdService(AgentUnit.UNIT, Optional.empty(), true).enableAndStart(machine);
     } else {
-      unit.install();
+      new AgentInstaller(unit).install();
     }
   }
 

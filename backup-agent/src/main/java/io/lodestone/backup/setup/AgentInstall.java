@@ -1,10 +1,11 @@
 package io.lodestone.backup.setup;
 
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
+import io.lodestone.restore.machine.find.AgentInstaller;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -85,7 +86,7 @@ final class AgentInstall {
     boolean repeated = Files.exists(settings);
     write(settings, text);
     AgentDelivery.requireReachable(settings, bundle.variables());
-    AgentUnit.of(machine, settings).install();
+    new AgentInstaller(AgentUnit.of(machine, settings)).install();
     InstalledAgent agent = InstalledAgent.find(machine).orElseThrow();
     if (repeated) {
       agent.reload();

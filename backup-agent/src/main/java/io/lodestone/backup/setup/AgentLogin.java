@@ -7,7 +7,7 @@ import io.lodestone.repository.objects.StorageBackend;
 import io.lodestone.repository.objects.StorageBackends;
 import io.lodestone.repository.objects.s3.S3Backend;
 import io.lodestone.restore.access.AgentVariables;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;

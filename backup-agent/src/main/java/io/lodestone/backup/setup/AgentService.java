@@ -7,10 +7,11 @@ import io.lodestone.backup.config.SettingsWriter;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
-import io.lodestone.restore.machine.systemd.SystemdService;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.find.AgentInstaller;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
+import io.lodestone.restore.machine.units.SystemdService;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.root.FileOwners;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +82,7 @@ public record AgentService(AgentUnit unit) {
     } else if (existed && hasNewVariables) {
       new SystemdService(AgentUnit.UNIT, Optional.empty(), true).stop(unit.machine());
     }
-    unit.install();
+    new AgentInstaller(unit).install();
     awaitWritingAfter(since, setup, START_TIMEOUT);
     steps.accept("started " + AgentUnit.UNIT + ", which now writes the backup");
   }
@@ -112,7 +113,7 @@ public record AgentService(AgentUnit unit) {
     if (user.isPresent()) {
       giveSecretsTo(user.get(), setup.settings().name());
     }
-    if (unit.allowObservation() || hasNewVariables) {
+    if (new AgentInstaller(unit).allowObservation() || hasNewVariables) {
       SystemdService.restartIfActive(unit.machine(), AgentUnit.UNIT);
     } else {
       running.reload();

@@ -34,7 +34,7 @@ import io.lodestone.restore.access.AgentVariables;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
 import io.lodestone.restore.drill.StockEtcd;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.restore.settings.AgentSettings;

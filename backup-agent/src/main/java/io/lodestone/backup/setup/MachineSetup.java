@@ -18,12 +18,13 @@ import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.AgentVariables;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
-import io.lodestone.restore.machine.StartHook;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.StartHook;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
 import io.lodestone.restore.settings.AgentSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,7 +78,8 @@ public record MachineSetup(
       steps.accept(
           "a wrapper starts it, so the agent's service is allowed to read other processes' variables (CAP_SYS_PTRACE)");
     }
-    List<String> notKept = member.installation().platform().notKept(machine, member.installation());
+    List<String> notKept =
+        Platforms.of(member.installation()).notKept(machine, member.installation());
     if (!notKept.isEmpty()) {
       steps.accept(
           "its setup also uses, and the backup does not keep: " + String.join("; ", notKept));

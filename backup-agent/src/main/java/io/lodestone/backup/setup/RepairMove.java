@@ -5,10 +5,11 @@ import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Operation;
-import io.lodestone.restore.machine.StartHook;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.StartHook;
 import io.lodestone.restore.machine.repair.PausedRepair;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
 import io.lodestone.restore.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record RepairMove(Machine machine, Installation member) {
   public boolean isOn() throws IOException, InterruptedException {
-    return member.supports(Operation.AUTO_REPAIR) && hook().isOn();
+    return Platforms.of(member).supports(Operation.AUTO_REPAIR) && hook().isOn();
   }
 
   /**
@@ -64,7 +65,7 @@ public record RepairMove(Machine machine, Installation member) {
   }
 
   public void turnOn(String backupName) throws IOException, InterruptedException {
-    member.platform().startHook(AgentUnit.of(machine, settings()), member).install(backupName);
+    Platforms.of(member).startHook(AgentUnit.of(machine, settings()), member).install(backupName);
     pauseRecord().delete();
   }
 
@@ -91,8 +92,7 @@ public record RepairMove(Machine machine, Installation member) {
 
   /** Only installing a hook needs the real launcher. */
   private StartHook hook() throws IOException, InterruptedException {
-    return member
-        .platform()
+    return Platforms.of(member)
         .startHook(new AgentUnit(machine, Path.of("lodestone"), settings()), member);
   }
 

@@ -4,12 +4,13 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.MemberDescription;
-import io.lodestone.restore.machine.StartHook;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.StartHook;
 import io.lodestone.restore.machine.repair.InstalledRepair;
 import io.lodestone.restore.machine.repair.PausedRepair;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class RepairService {
         new InstallationFinder(agent.machine())
             .forCluster(cluster.endpoints().stream().map(Endpoint::toString).toList())
             .describe(named);
-    StartHook hook = member.installation().platform().startHook(agent, member.installation());
+    StartHook hook = Platforms.of(member.installation()).startHook(agent, member.installation());
     hook.requireInstallable();
     if (member.installation().member().wanted() && !member.installation().access().selfSigned()) {
       requireSameCluster(member.name(), LocalCluster.of(agent.machine(), member).member(), cluster);

@@ -2,8 +2,8 @@ package io.lodestone.backup.setup;
 
 import com.google.common.collect.Maps;
 import io.lodestone.restore.access.AgentVariables;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.TextFile;

@@ -11,7 +11,7 @@ import io.lodestone.repository.RepositoryReference;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.machine.os.NamedPaths;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.SecretSource;

@@ -21,7 +21,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.revisions.files.DiskReserve;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;

@@ -18,11 +18,11 @@ import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.restore.machine.FileRestore;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
 import io.lodestone.restore.machine.kept.FileReferences;
+import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -444,7 +444,7 @@ final class FileKeeperTest {
     write("/etc/systemd/system/multi-user.target.wants/etcd.service", "");
     endpoints = List.of(Endpoint.parse("https://cp1:2379"));
     Machine machine = new Machine(path(""), "cp1", Optional.empty());
-    InstallationRecord.save(
+    InstallationRecords.save(
         machine, new InstallationFinder(machine).describe(Optional.of("etcd")), "1f");
 
     assertThat(keptAfterDeleting(UNIT))

@@ -17,7 +17,7 @@ import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.drill.RecoveryReadiness;
 import io.lodestone.restore.drill.RecoveryReadiness.State;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationRecord;
+import io.lodestone.restore.machine.platform.InstallationRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

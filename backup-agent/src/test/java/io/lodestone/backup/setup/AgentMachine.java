@@ -6,7 +6,7 @@ import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

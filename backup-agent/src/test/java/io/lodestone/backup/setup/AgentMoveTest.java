@@ -18,7 +18,8 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.keys.Keyset;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.find.AgentInstaller;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.sandbox.EtcdMember;
 import io.lodestone.sandbox.EtcdRelease;
@@ -102,7 +103,7 @@ final class AgentMoveTest {
                 folder.resolve("repository"),
                 old.write("/etc/lodestone/shop.keyset.json", Keyset.generate().toJson()),
                 old.settings));
-    AgentUnit.of(old.machine, old.settings).install();
+    new AgentInstaller(AgentUnit.of(old.machine, old.settings)).install();
     await()
         .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(LodestoneException.class)

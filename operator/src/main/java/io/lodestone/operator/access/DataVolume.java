@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.lodestone.operator.crd.ConditionException;
-import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import java.nio.file.Path;
 import java.util.Optional;
 

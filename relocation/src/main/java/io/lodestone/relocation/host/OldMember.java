@@ -5,17 +5,17 @@ import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.plan.V2Checks;
 import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.MemberNetwork;
 import io.lodestone.restore.machine.Operation;
-import io.lodestone.restore.machine.Platforms;
 import io.lodestone.restore.machine.certificates.Issuer;
 import io.lodestone.restore.machine.certificates.PemContents;
 import io.lodestone.restore.machine.delivery.MemberRetirement;
-import io.lodestone.restore.machine.ssh.RemoteProgram;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.os.StablePaths;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +94,7 @@ public final class OldMember {
     InstallationFinder finder = finder();
     MemberDescription description = finder.describe(cluster.installation());
     Installation member = description.installation();
-    member.require(Operation.MIGRATE);
+    Platforms.require(member, Operation.MIGRATE);
     Map<String, String> settings = new TreeMap<>(finder.settings(member));
     Map<String, String> shared = new TreeMap<>();
     Map<String, String> certificates = new TreeMap<>();
@@ -124,8 +124,8 @@ public final class OldMember {
         new RepairMove(machine, member).isOn(),
         runsAgentOfOtherBuild(),
         settings,
-        member.platform().serviceOptions(machine, member),
-        member.platform().hardening(machine, member),
+        Platforms.of(member).serviceOptions(machine, member),
+        Platforms.of(member).hardening(machine, member),
         shared,
         certificates);
   }
@@ -138,8 +138,7 @@ public final class OldMember {
   }
 
   private boolean runsAgentOfOtherBuild() throws IOException {
-    String own =
-        "-Dlodestone.launcher=" + RemoteProgram.ownLauncher().map(Path::toString).orElse("");
+    String own = "-Dlodestone.launcher=" + StablePaths.ownLauncher().map(Path::toString).orElse("");
     return !machine
         .processes("java", List.of(own))
         .containsAll(machine.processes("java", List.of("backup", "agent")));
@@ -163,12 +162,12 @@ public final class OldMember {
 
   Optional<MemberNetwork> ownNetwork() throws IOException, InterruptedException {
     MemberDescription member = finder().describe(cluster.installation());
-    return member.installation().platform().ownNetwork(machine, member);
+    return Platforms.of(member.installation()).ownNetwork(machine, member);
   }
 
   List<PreflightCheck> checkRetirement() throws IOException, InterruptedException {
     Installation member = finder().find(cluster.installation());
-    return member.platform().planRetirement(machine, member).stream()
+    return Platforms.of(member).planRetirement(machine, member).stream()
         .map(effect -> PreflightCheck.warning("old members", effect.text(), effect.hint()))
         .toList();
   }

@@ -5,7 +5,7 @@ import com.google.common.net.InetAddresses;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -7,7 +7,7 @@ import io.lodestone.relocation.host.Host;
 import io.lodestone.relocation.host.OldMachine;
 import io.lodestone.relocation.host.ThisMachine;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;

@@ -5,7 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.restore.machine.kubeadm.ApiServer;
+import io.lodestone.restore.machine.controlplane.ApiServer;
 import io.lodestone.restore.root.RootPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.RecordedMembers;
-import io.lodestone.restore.machine.kubeadm.ApiServer;
+import io.lodestone.restore.machine.controlplane.ApiServer;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;

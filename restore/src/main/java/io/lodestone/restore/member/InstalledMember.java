@@ -8,19 +8,21 @@ import io.lodestone.restore.FullRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachinePreparation;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.find.AgentInstaller;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.kept.KeptRepair;
+import io.lodestone.restore.machine.kept.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.machine.os.OpenFiles;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.restore.machine.systemd.EnabledUnits;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
 import io.lodestone.restore.peers.LeaderProgress;
 import io.lodestone.restore.peers.PeerProbe;
 import io.lodestone.restore.peers.Peers;
@@ -106,7 +108,7 @@ public final class InstalledMember implements LocalMember {
 
   @Override
   public Optional<MemberData> inspect(DataPlace place) throws IOException {
-    installation().require(Operation.RECOVER_FROM_OWN_DATA);
+    Platforms.require(installation(), Operation.RECOVER_FROM_OWN_DATA);
     return new SurvivingMember(place).inspect();
   }
 
@@ -147,7 +149,7 @@ public final class InstalledMember implements LocalMember {
   }
 
   private RestoreTarget target(DataPlace staged, RecoveryPlan plan, String name) {
-    if (installation().platform().usesStoreFormat()) {
+    if (Platforms.of(installation()).usesStoreFormat()) {
       return RestoreTarget.storeDirectory(
           staged.data(),
           storeFormat.orElseThrow(
@@ -163,7 +165,7 @@ public final class InstalledMember implements LocalMember {
 
   @Override
   public void stop(Installation installation) throws IOException, InterruptedException {
-    installation.stop(machine);
+    Platforms.of(installation).stopAll(machine, installation);
     for (DataSwap swap : DataSwap.of(machine, installation, DataSwap.PREFIX)) {
       OpenFiles.requireClosed(swap.dataIn(swap.directory()));
     }
@@ -182,7 +184,7 @@ public final class InstalledMember implements LocalMember {
   @Override
   public void prepare(Path units) throws IOException, InterruptedException {
     planPreparation().apply(new EnabledUnits(machine, installation(), units));
-    installation().platform().fetchImage(setup().preview(), installation());
+    Platforms.of(installation()).fetchImage(setup().preview(), installation());
   }
 
   @Override
@@ -194,7 +196,7 @@ public final class InstalledMember implements LocalMember {
 
   @Override
   public void start() throws IOException, InterruptedException {
-    installation().platform().start(machine, installation());
+    Platforms.of(installation()).start(machine, installation());
   }
 
   @Override
@@ -244,7 +246,7 @@ public final class InstalledMember implements LocalMember {
 
   @Override
   public void startAgent() throws IOException, InterruptedException {
-    AgentUnit.of(machine, Path.of(AgentUnit.SETTINGS)).install();
+    new AgentInstaller(AgentUnit.of(machine, Path.of(AgentUnit.SETTINGS))).install();
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.lodestone.restore.member;
 
-import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.MachinePreparation;
+import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.restore.machine.kept.KeptRepair;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.kept.MachinePreparation;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.plan.Remaining;
 import java.util.List;
 

@@ -1,15 +1,17 @@
 package io.lodestone.restore.member;
 
 import io.lodestone.repository.files.KeptFile;
-import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.Remark;
+import io.lodestone.restore.machine.controlplane.ControlPlane;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.kept.AgentKeysets;
+import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.kept.KeptUnits;
 import io.lodestone.restore.machine.kept.MappedFiles;
@@ -23,8 +25,8 @@ import io.lodestone.restore.machine.kubeadm.EtcdTopology;
 import io.lodestone.restore.machine.kubeadm.KubeadmConfigUpdate;
 import io.lodestone.restore.machine.kubeadm.RenamedNode;
 import io.lodestone.restore.machine.os.ListenAddresses;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.SystemdService;
 import io.lodestone.restore.peers.MemberProbe;
 import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.root.RootFiles;
@@ -159,7 +161,7 @@ record MemberSetup(
     }
 
     MemberSetup mapped(MemberSetup old) throws IOException, InterruptedException {
-      old.installation.require(Operation.MAP_HOSTS);
+      Platforms.require(old.installation, Operation.MAP_HOSTS);
       MappedFiles files = MappedFiles.of(old.preview, old.request.files(), old.request.map());
       return preview(
           old.request.with(files.files()), path -> old.replacesAll(), files.changedPaths());
@@ -251,11 +253,11 @@ record MemberSetup(
   }
 
   private static boolean hasPackageDefaults(Installation installation) {
-    return installation.platform().hasPackageDefaults(installation);
+    return Platforms.of(installation).hasPackageDefaults(installation);
   }
 
   List<Path> filesTiedToData() throws IOException {
-    return installation.platform().filesTiedToData(preview, installation, request.files());
+    return Platforms.of(installation).filesTiedToData(preview, installation, request.files());
   }
 
   /** Puts the kept files back, and saves those that they replace in {@code saved}. */
@@ -302,7 +304,7 @@ record MemberSetup(
     if (changed.test(AgentUnit.SETTINGS.substring(1))) {
       SystemdService.restartIfActive(machine, AgentUnit.UNIT);
     }
-    installation.startDependents(machine, timeout);
+    ControlPlane.start(machine, installation, timeout);
     Optional<RenamedNode> node =
         request.map().equals(HostMap.NONE) || installation.dependents().isEmpty()
             ? Optional.empty()
@@ -311,7 +313,7 @@ record MemberSetup(
       node.get().inheritRole();
     }
     List<Remark> remarks = new ArrayList<>();
-    if (installation.platform().hasNodeRole() && !installation.dependents().isEmpty()) {
+    if (Platforms.of(installation).hasNodeRole() && !installation.dependents().isEmpty()) {
       new ControlPlaneRole(machine, deleted, remarks::add).restore(timeout);
       if (request.keys().isPresent()) { // A rejoin restores no ConfigMap.
         new KubeadmConfigUpdate(machine, installation).run().ifPresent(remarks::add);

@@ -4,11 +4,12 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.ScratchRoot;
 import io.lodestone.restore.machine.StartProblem;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.kept.NeededFiles;
 import io.lodestone.restore.machine.kept.Shortfall;
 import io.lodestone.restore.machine.kept.StartCheck;
+import io.lodestone.restore.machine.platform.ScratchRoot;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;
@@ -55,7 +56,9 @@ public record ScratchRecovery(
     try {
       problems.addAll(start.settingsProblems());
       setup.putFilesBack(scratch.resolve("replaced"));
-      problems.addAll(new ScratchRoot(bare, Machine.local()).verify(setup.installation(), files));
+      problems.addAll(
+          new ScratchRoot(bare, Machine.local())
+              .verify(Platforms.of(setup.installation()), setup.installation(), files));
     } catch (LodestoneException e) {
       problems.add(new StartProblem(FailureText.reason(e), e.hint()));
     }

@@ -1,11 +1,11 @@
 package io.lodestone.restore.plan;
 
 import io.lodestone.api.Target;
-import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.MachinePreparation;
+import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.restore.machine.kept.KeptRepair;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.kept.MachinePreparation;
+import io.lodestone.restore.machine.units.AgentUnit;
 import java.util.List;
 
 /**

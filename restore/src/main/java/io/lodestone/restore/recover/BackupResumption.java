@@ -5,7 +5,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Deadline;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.plan.MachinePlan;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.plan.RecoveryShortfalls;

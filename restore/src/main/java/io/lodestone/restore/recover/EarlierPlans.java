@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
@@ -185,7 +186,7 @@ final class EarlierPlans {
   private static boolean hasItsData(RecoveryHosts.Host host, RecoveryPlan plan)
       throws IOException, InterruptedException {
     Journal journal = host.journal().orElseThrow();
-    if (journal.installation().platform().usesStoreFormat() && journal.underWay()) {
+    if (Platforms.of(journal.installation()).usesStoreFormat() && journal.underWay()) {
       // A store that is not started yet does not show its revision.
       return host.status().swap() == DataReplacement.Progress.INSTALLED;
     }

@@ -7,11 +7,12 @@ import io.lodestone.etcdfile.bolt.BoltFile;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.journal.JournalLocation;
-import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachinePreparation;
 import io.lodestone.restore.machine.Remark;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.kept.FileRestore;
+import io.lodestone.restore.machine.kept.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.LockedMachine;
@@ -396,7 +397,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   private void finishSwap() throws IOException {
-    installation().platform().completeData(inUse().data(), journal().member());
+    Platforms.of(installation()).completeData(inUse().data(), journal().member());
     advance(Stage.STARTING);
   }
 

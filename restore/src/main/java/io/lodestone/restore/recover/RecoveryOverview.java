@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.Harm;
 import io.lodestone.api.Plan;
 import io.lodestone.api.Target;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.plan.MachinePlan;
 import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryPlan;
@@ -49,6 +50,6 @@ public record RecoveryOverview(
   }
 
   boolean recoversStores() {
-    return hosts.stream().anyMatch(host -> host.installation().platform().usesStoreFormat());
+    return hosts.stream().anyMatch(host -> Platforms.of(host.installation()).usesStoreFormat());
   }
 }

@@ -7,6 +7,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.member.MachineSurvey;
 import io.lodestone.restore.member.MemberData;
 import io.lodestone.restore.peers.PeerStatus;
@@ -216,7 +217,8 @@ final class UndoPlanner {
     if (isOvertaken(undone)) {
       throw new Obstacle("the cluster has been recovered again since");
     }
-    if (hosts.journals().stream().anyMatch(it -> it.installation().platform().usesStoreFormat())) {
+    if (hosts.journals().stream()
+        .anyMatch(it -> Platforms.of(it.installation()).usesStoreFormat())) {
       throw new Obstacle("the revision of a store's own data cannot be raised");
     }
     SurvivorRecoverySource old = oldData(undone);

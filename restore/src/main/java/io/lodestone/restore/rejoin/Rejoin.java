@@ -12,7 +12,8 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachinePreparation;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.kept.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.LockedMachine;
@@ -231,7 +232,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
           "this machine has no member; its control plane uses " + installation.member().describe(),
           "run the rejoin on the machine of the lost member");
     }
-    installation.require(io.lodestone.restore.machine.Operation.REJOIN);
+    Platforms.require(installation, io.lodestone.restore.machine.Operation.REJOIN);
     if (installation.peerUrls().isEmpty()) {
       throw new LodestoneException(
           "the member's settings have no initial-advertise-peer-urls",

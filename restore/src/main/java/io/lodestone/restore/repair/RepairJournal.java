@@ -11,6 +11,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.CharConversionException;
@@ -44,6 +45,7 @@ record RepairJournal(
   private static final int MAX_BYTES = 1 << 20;
   private static final JsonMapper JSON =
       JsonMappers.withOptionalsAndTimes()
+          .addModule(Platforms.serviceTypes())
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .build();
 

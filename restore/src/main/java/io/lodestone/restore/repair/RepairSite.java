@@ -6,6 +6,7 @@ import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.systemd.RepairUnit;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.FileOwners;
@@ -54,7 +55,7 @@ final class RepairSite {
   }
 
   boolean isContainer() {
-    return installation.platform().hasOnlyDataVolume();
+    return Platforms.of(installation).hasOnlyDataVolume();
   }
 
   DataPlace place() {
@@ -146,7 +147,7 @@ final class RepairSite {
    * stay.
    */
   void recordStart(DataCondition data) throws IOException {
-    if (!installation.platform().checksEveryStart()) {
+    if (!Platforms.of(installation).checksEveryStart()) {
       // A recovery by hand may change the cluster before the next check, so these facts would
       // mislead it.
       recordRunning();
@@ -169,7 +170,7 @@ final class RepairSite {
 
   /** Records that a running member has data, which cannot be read safely. */
   void recordRunning() throws IOException {
-    if (journal.seen().isEmpty() || !installation.platform().checksEveryStart()) {
+    if (journal.seen().isEmpty() || !Platforms.of(installation).checksEveryStart()) {
       recordStart(Optional.of(new RepairJournal.Seen(now(), 0, 0, 0, List.of())));
     }
   }

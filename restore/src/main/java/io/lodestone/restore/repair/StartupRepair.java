@@ -11,8 +11,9 @@ import io.lodestone.api.Target;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.MachineSurvey;
 import io.lodestone.restore.member.SurveyRequest;
@@ -96,7 +97,7 @@ public final class StartupRepair {
       throws IOException, InterruptedException {
     InstallationFinder finder = new InstallationFinder(machine);
     Installation found = finder.find(unit);
-    found.require(io.lodestone.restore.machine.Operation.AUTO_REPAIR);
+    Platforms.require(found, io.lodestone.restore.machine.Operation.AUTO_REPAIR);
     return of(new StartingEtcd(machine, finder, found));
   }
 
@@ -215,8 +216,7 @@ public final class StartupRepair {
             .remediedBy(RecoveryRemedy.UNDO);
       }
       Installation member = starting.installation();
-      return member
-          .platform()
+      return Platforms.of(member)
           .whileStopped(
               machine,
               member,

@@ -13,6 +13,7 @@ import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.CharConversionException;
@@ -44,7 +45,10 @@ public final class StateDirectory implements AutoCloseable {
 
   private static final Duration POLL = Duration.ofMillis(200);
   private static final JsonMapper JSON =
-      JsonMappers.withOptionalsAndTimes().enable(SerializationFeature.INDENT_OUTPUT).build();
+      JsonMappers.withOptionalsAndTimes()
+          .addModule(Platforms.serviceTypes())
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .build();
 
   private final Path path;
   private final FileChannel lock;

@@ -4,6 +4,7 @@ import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.root.Draft;
 import io.lodestone.restore.root.FileOwners;
 import io.lodestone.restore.root.RootFiles;
@@ -63,7 +64,7 @@ public record DataSwap(Path directory, Path folder, Predicate<String> isData, bo
   public static List<DataSwap> of(Machine machine, Installation installation, String aside) {
     Path directory = machine.resolve(installation.dataDirectory());
     DataSwap data =
-        installation.platform().usesStoreFormat()
+        Platforms.of(installation).usesStoreFormat()
             ? ofAll(directory, aside)
             : ofEtcd(directory, aside);
     return installation

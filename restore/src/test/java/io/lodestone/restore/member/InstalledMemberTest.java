@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.find.InstallationFinder;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RejoinStep;
 import io.lodestone.restore.recover.Environment;

@@ -13,7 +13,7 @@ import io.lodestone.repository.files.UsedFilesNote;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.StartProblem;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.peers.MemberLogin;
 import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.recover.ScriptedMachine;

@@ -6,7 +6,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.machine.units.SystemdService;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import io.lodestone.restore.swap.DataPlace;
 import io.lodestone.testkit.simulation.SimulatedDisk;

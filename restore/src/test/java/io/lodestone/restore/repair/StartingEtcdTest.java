@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.restore.InitialCluster;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.find.InstallationFinder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -21,7 +21,7 @@ import io.lodestone.restore.PreparedRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.TransferReport;
-import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.IOException;

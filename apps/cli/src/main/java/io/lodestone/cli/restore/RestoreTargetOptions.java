@@ -14,7 +14,7 @@ import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.RevisionBump;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.leases.LeaseRules;
 import io.lodestone.server.DataDirectorySink;

@@ -34,7 +34,7 @@ import io.lodestone.repository.objects.StorageBackends;
 import io.lodestone.restore.access.SettingsLocation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.UnsupportedPlatformException;
-import io.lodestone.restore.machine.docker.Podman;
+import io.lodestone.restore.machine.find.Podman;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.BufferedReader;

@@ -10,7 +10,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.repository.RepositoryReference;
 import io.lodestone.restore.access.RepositoryRequest.Need;
 import io.lodestone.restore.machine.kept.AgentFiles;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.tls.SecretSource;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.lodestone.restore.machine;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.NullMarked;
  * there is nothing to do for it here. Immutable.
  */
 @NullMarked
+@JsonTypeName("external")
 public record ExternalEtcd(List<String> endpoints) implements Service {
   public ExternalEtcd {
     endpoints = List.copyOf(endpoints);

@@ -1,14 +1,8 @@
 package io.lodestone.restore.machine;
 
-import com.google.common.collect.Lists;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.restore.machine.kubeadm.ApiServer;
-import io.lodestone.restore.machine.kubeadm.StaticPod;
-import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,7 +32,7 @@ public record Installation(
     dependents = List.copyOf(dependents);
   }
 
-  /** The name under which a {@link Platform} is stored and shown. */
+  /** The name under which a {@code Platform} is stored and shown. */
   public enum Kind {
     KUBEADM,
     SYSTEMD,
@@ -85,29 +79,6 @@ public record Installation(
     }
   }
 
-  public Platform platform() {
-    return Platforms.of(kind);
-  }
-
-  public boolean supports(Operation operation) {
-    return platform().stepsByHand(operation).isEmpty();
-  }
-
-  /** Fails with the steps by hand unless the platform supports this. */
-  public void require(Operation operation) {
-    if (!supports(operation)) {
-      throw refusal(operation);
-    }
-  }
-
-  LodestoneException refusal(Operation operation) {
-    LodestoneException refusal =
-        operation.refusal(kind, platform().stepsByHand(operation).orElseThrow());
-    return operation == Operation.AUTO_REPAIR && supports(Operation.REJOIN)
-        ? refusal.remediedBy(RecoveryRemedy.REJOIN)
-        : refusal;
-  }
-
   public boolean hasMember() {
     return !(member instanceof ExternalEtcd);
   }
@@ -122,46 +93,6 @@ public record Installation(
     return hasMember()
         ? Stream.concat(Stream.of(member), dependents.stream()).toList()
         : dependents;
-  }
-
-  /** Where a file must be put back so that it starts nothing yet. */
-  public String placeWhileStopped(String path) {
-    for (Service service : services()) {
-      if (service instanceof StaticPod pod && StaticPod.manifestOf(pod.program()).equals(path)) {
-        return pod.stoppedManifest();
-      }
-    }
-    return path;
-  }
-
-  /** Stops the dependents, then the member. */
-  public void stop(Machine machine) throws IOException, InterruptedException {
-    StaticPod.stopAll(machine, dependentPods());
-    for (Service service : Lists.reverse(dependents)) {
-      service.stop(machine);
-    }
-    platform().stop(machine, this);
-  }
-
-  /** Starts the dependents, and waits this long for the API server if there is one. */
-  public void startDependents(Machine machine, Duration timeout)
-      throws IOException, InterruptedException {
-    StaticPod.startAll(machine, dependentPods());
-    for (Service dependent : dependents) {
-      dependent.start(machine);
-    }
-    Optional<ApiServer> server = ApiServer.of(machine, this);
-    if (server.isPresent()) {
-      server.get().awaitReady(machine, timeout);
-    }
-  }
-
-  /** The kubelet takes seconds to react, so these are stopped and started together. */
-  private List<StaticPod> dependentPods() {
-    return dependents.stream()
-        .filter(StaticPod.class::isInstance)
-        .map(StaticPod.class::cast)
-        .toList();
   }
 
   /** Fails with a hint if root would reach the member's data through another user's link. */

@@ -3,7 +3,7 @@ package io.lodestone.restore.machine;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.settings.InvalidConfigException;
 
-/** What a job may need of a {@link Platform}, and the platform may refuse. */
+/** What a job may need of a {@code Platform}, and the platform may refuse. */
 public enum Operation {
   RECOVER_FROM_OWN_DATA("a recovery from a member's own data"),
   MAP_HOSTS("mapping names and addresses"),
@@ -21,7 +21,7 @@ public enum Operation {
   }
 
   /** What an option has asked for is refused as a usage error. */
-  LodestoneException refusal(Installation.Kind kind, String stepsByHand) {
+  public LodestoneException refusal(Installation.Kind kind, String stepsByHand) {
     String message = subject + " is not supported here: this member's setup is " + kind;
     return this == MAP_HOSTS || this == AUTO_REPAIR
         ? new InvalidConfigException(message, stepsByHand)

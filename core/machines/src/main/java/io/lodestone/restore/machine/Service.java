@@ -1,23 +1,14 @@
 package io.lodestone.restore.machine;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.lodestone.restore.machine.docker.DockerService;
-import io.lodestone.restore.machine.kubeadm.StaticPod;
-import io.lodestone.restore.machine.systemd.SystemdService;
 import java.io.IOException;
 import java.util.List;
 
 /**
  * A program that the machine keeps running. Stopping or starting it twice is harmless. Immutable.
+ * Journals store it as JSON, so {@code Platforms.serviceTypes} lists its types.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-@JsonSubTypes({
-  @JsonSubTypes.Type(value = DockerService.class, name = "docker"),
-  @JsonSubTypes.Type(value = ExternalEtcd.class, name = "external"),
-  @JsonSubTypes.Type(value = StaticPod.class, name = "static-pod"),
-  @JsonSubTypes.Type(value = SystemdService.class, name = "systemd")
-})
 public interface Service {
   /** What a plan calls it. */
   String describe();

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.restore.machine.delivery.MemberRetirement;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.find.PlatformsTest;
 import io.lodestone.restore.machine.os.Systemctl;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +35,7 @@ final class MemberChoiceTest {
 
   @Test
   void prefersUrlsToRecord() throws Exception {
-    InstallationRecord.save(host.machine, finder().describeMain(Optional.empty()), "1f");
+    InstallationRecords.save(host.machine, finder().describeMain(Optional.empty()), "1f");
     assertThat(finder("192.0.2.1:2383").find(Optional.empty()).name()).contains("cp1-events");
     assertThat(finder("https://192.0.2.2:2382").find(Optional.empty()).name())
         .contains("cp1-events");
@@ -71,13 +75,13 @@ final class MemberChoiceTest {
     Installation old = finder.findMemberOrControlPlane(Optional.empty());
     assertThat(old.name()).contains("cp1");
 
-    old.platform().retire(host.machine, old);
+    Platforms.of(old).retire(host.machine, old);
     assertThat(finder.findMemberOrControlPlane(Optional.empty()).hasMember()).isFalse();
   }
 
   @Test
   void refusesToRetireBackedUpMemberUnlessNamed() throws Exception {
-    InstallationRecord.save(host.machine, finder().describeMain(Optional.empty()), "1f");
+    InstallationRecords.save(host.machine, finder().describeMain(Optional.empty()), "1f");
 
     assertThatThrownBy(() -> MemberRetirement.retire(host.machine, Optional.empty(), List.of()))
         .hasMessageContaining("several members");

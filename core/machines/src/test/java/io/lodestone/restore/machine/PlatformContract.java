@@ -7,9 +7,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.restore.machine.kept.KnownFiles;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.Platform;
+import io.lodestone.restore.machine.platform.StartHook;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.root.FileOwners;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.testkit.PlantedLinks;
@@ -54,7 +61,7 @@ public abstract class PlatformContract {
     machine = fixture.machine();
     member = new InstallationFinder(machine).describeMain(Optional.empty());
     installation = member.installation();
-    InstallationRecord.save(machine, member, "1f");
+    InstallationRecords.save(machine, member, "1f");
     Files.createDirectories(machine.resolve(fixture.dataDirectory() + "/member"));
   }
 
@@ -79,16 +86,16 @@ public abstract class PlatformContract {
 
   @Test
   void stopsAndStartsOnlyThisMemberFromJournal() throws Exception {
-    ObjectMapper json = JsonMappers.withOptionals().build();
+    ObjectMapper json = JsonMappers.withOptionals().addModule(Platforms.serviceTypes()).build();
     Installation stored = json.readValue(json.writeValueAsString(installation), Installation.class);
     List<String> before = running();
 
-    stored.stop(machine);
-    stored.stop(machine);
+    Platforms.of(stored).stopAll(machine, stored);
+    Platforms.of(stored).stopAll(machine, stored);
     assertThat(running()).hasSize(before.size() - 1).doesNotContain(member.name());
 
-    stored.platform().start(machine, stored);
-    stored.platform().start(machine, stored);
+    Platforms.of(stored).start(machine, stored);
+    Platforms.of(stored).start(machine, stored);
     assertThat(running()).isEqualTo(before);
   }
 
@@ -114,10 +121,12 @@ public abstract class PlatformContract {
 
   @Test
   void refusesUnsupportedOperationsWithStepsByHand() {
-    assertThat(Stream.of(Operation.values()).filter(operation -> !installation.supports(operation)))
+    assertThat(
+            Stream.of(Operation.values())
+                .filter(operation -> !Platforms.of(installation).supports(operation)))
         .containsExactlyInAnyOrderElementsOf(fixture.refused());
     for (Operation operation : fixture.refused()) {
-      assertThatThrownBy(() -> installation.require(operation))
+      assertThatThrownBy(() -> Platforms.require(installation, operation))
           .isInstanceOfSatisfying(LodestoneException.class, e -> assertThat(e.hint()).isNotBlank());
     }
   }
@@ -128,11 +137,11 @@ public abstract class PlatformContract {
         new AgentUnit(
             machine, Files.createFile(folder.resolve("lodestone")), folder.resolve("agent.yaml"));
     if (fixture.refused().contains(Operation.AUTO_REPAIR)) {
-      assertThatThrownBy(() -> installation.platform().startHook(agent, installation))
+      assertThatThrownBy(() -> Platforms.of(installation).startHook(agent, installation))
           .hasMessageContaining("not supported");
       return;
     }
-    StartHook hook = installation.platform().startHook(agent, installation);
+    StartHook hook = Platforms.of(installation).startHook(agent, installation);
     hook.requireInstallable();
     assertThat(hook.isOn()).isFalse();
 
@@ -149,17 +158,17 @@ public abstract class PlatformContract {
   void retiresMemberAndKeepsDataOrRefuses() throws Exception {
     List<String> before = running();
     if (fixture.refused().contains(Operation.MIGRATE)) {
-      assertThatThrownBy(() -> installation.platform().retire(machine, installation))
+      assertThatThrownBy(() -> Platforms.of(installation).retire(machine, installation))
           .hasMessageContaining("not supported");
       assertThat(running()).isEqualTo(before);
       return;
     }
-    installation.platform().retire(machine, installation);
-    installation.platform().retire(machine, installation);
+    Platforms.of(installation).retire(machine, installation);
+    Platforms.of(installation).retire(machine, installation);
 
     assertThat(running()).hasSize(before.size() - 1).doesNotContain(member.name());
     assertThat(machine.resolve(fixture.dataDirectory() + "/member")).exists();
-    assertThat(installation.platform().hasRetiredMember(machine))
+    assertThat(Platforms.of(installation).hasRetiredMember(machine))
         .isEqualTo(
             new InstallationFinder(machine)
                 .all().stream().noneMatch(one -> one.name().equals(member.name())));
@@ -168,13 +177,13 @@ public abstract class PlatformContract {
   @Test
   void installsNewMemberAndPutsMachineBackOrRefuses() throws Exception {
     if (fixture.refused().contains(Operation.INSTALL)) {
-      assertThatThrownBy(() -> installation.platform().installer(machine, member))
+      assertThatThrownBy(() -> Platforms.of(installation).installer(machine, member))
           .hasMessageContaining("not supported");
       return;
     }
     provideProgramAndUser();
     MemberDescription unused = describeAgain();
-    MemberInstaller installer = installation.platform().installer(machine, unused);
+    MemberInstaller installer = Platforms.of(installation).installer(machine, unused);
     MemberInstaller.State before = installer.state();
     String data = MemberInstaller.dataDirectory("new1");
     Map<String, String> variables =
@@ -212,7 +221,7 @@ public abstract class PlatformContract {
             machine.root(),
             Files.createDirectory(folder.resolve("scratch")),
             path -> path.toString().matches("run/(units|container).*"));
-    Platform platform = installation.platform();
+    Platform platform = Platforms.of(installation);
     Path data = machine.resolve(fixture.dataDirectory());
     Path saved = machine.resolve("/var/lib/lodestone-recover/replaced");
     FileRestore files = new FileRestore(machine, changedFiles(), any -> true);
@@ -221,26 +230,26 @@ public abstract class PlatformContract {
             machine, Files.createFile(folder.resolve("lodestone")), folder.resolve("agent.yaml"));
 
     List<PlantedLinks.Step> steps = new ArrayList<>();
-    steps.add(() -> InstallationRecord.save(machine, member, "2f"));
-    if (installation.supports(Operation.AUTO_REPAIR)) {
+    steps.add(() -> InstallationRecords.save(machine, member, "2f"));
+    if (Platforms.of(installation).supports(Operation.AUTO_REPAIR)) {
       steps.add(() -> platform.startHook(agent, installation).install("default"));
       steps.add(() -> platform.startHook(agent, installation).remove());
     }
-    steps.add(() -> installation.stop(machine));
+    steps.add(() -> Platforms.of(installation).stopAll(machine, installation));
     steps.add(() -> files.putBack(installation, saved));
     steps.add(() -> files.backdate(List.of(Path.of("/etc/lost"))));
     steps.add(() -> FileRestore.undo(machine, saved));
     steps.add(() -> FileOwners.createDataDirectory(data.resolve("lost/data"), Optional.of("1")));
     steps.add(() -> platform.completeData(data, "cp1"));
     steps.add(() -> platform.start(machine, installation));
-    if (installation.supports(Operation.MIGRATE)) {
+    if (Platforms.of(installation).supports(Operation.MIGRATE)) {
       steps.add(() -> platform.retire(machine, installation));
     }
     Set<Path> tried = new HashSet<>();
     for (PlantedLinks.Step step : steps) {
       tried.addAll(links.check(step));
     }
-    if (installation.supports(Operation.INSTALL)) {
+    if (Platforms.of(installation).supports(Operation.INSTALL)) {
       provideProgramAndUser();
       MemberInstaller installer = platform.installer(machine, describeAgain());
       MemberInstaller.State before = installer.state();
@@ -267,7 +276,7 @@ public abstract class PlatformContract {
     RootFiles.write(machine.resolve(member.program().orElseThrow()), "", "rwxr-xr-x");
     if (installation.user().isPresent()) {
       RootFiles.write(
-          machine.resolve(RepairUnit.FOLDER + member.name() + ".d/user.conf"),
+          machine.resolve(UnitFile.FOLDER + member.name() + ".d/user.conf"),
           "[Service]\nUser=" + System.getProperty("user.name"),
           RootFiles.PUBLIC);
     }

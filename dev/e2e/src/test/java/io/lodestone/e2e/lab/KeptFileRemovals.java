@@ -17,7 +17,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.drill.RecoveryReadiness;
-import io.lodestone.restore.machine.InstallationRecord;
+import io.lodestone.restore.machine.platform.InstallationRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.files.ScratchDirectory;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.e2e.lab.SystemdMachine;
-import io.lodestone.restore.machine.InstallationRecord;
+import io.lodestone.restore.machine.platform.InstallationRecord;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,13 @@
 package io.lodestone.restore.machine.container;
 
+import io.lodestone.restore.machine.ContainerService;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachineScan;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.Operation;
-import io.lodestone.restore.machine.Platform;
 import io.lodestone.restore.machine.etcd.EtcdLaunch;
+import io.lodestone.restore.machine.platform.MachineScan;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.Platform;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.util.List;

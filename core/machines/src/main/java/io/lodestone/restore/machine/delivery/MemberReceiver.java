@@ -2,9 +2,10 @@ package io.lodestone.restore.machine.delivery;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Operation;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.root.Draft;
 import io.lodestone.restore.root.FileOwners;
 import io.lodestone.restore.root.RootFiles;
@@ -135,7 +136,8 @@ public final class MemberReceiver implements MemberHost {
   }
 
   private static void requireSuitable(Machine machine, Installation installation, String peerUrl) {
-    if (!installation.supports(Operation.INSTALL) || installation.walDirectory().isPresent()) {
+    if (!Platforms.of(installation).supports(Operation.INSTALL)
+        || installation.walDirectory().isPresent()) {
       throw new LodestoneException(
           "the member on "
               + machine.hostName()

@@ -3,10 +3,10 @@ package io.lodestone.restore.machine.delivery;
 import com.google.common.base.Joiner;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
-import io.lodestone.restore.machine.Platforms;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -66,6 +66,6 @@ public final class MemberRetirement {
           "the member on " + machine.hostName() + " belongs to the new cluster",
           "list only the hosts of the old members");
     }
-    installation.platform().retire(machine, installation);
+    Platforms.of(installation).retire(machine, installation);
   }
 }

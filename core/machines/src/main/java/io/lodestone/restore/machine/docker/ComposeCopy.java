@@ -2,8 +2,9 @@ package io.lodestone.restore.machine.docker;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.docker.engine.ComposeService;
 import io.lodestone.restore.machine.os.YamlNode;
-import io.lodestone.restore.machine.systemd.StartFiles;
+import io.lodestone.restore.machine.units.StartFiles;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.RootPrograms;
 import io.lodestone.restore.root.Workspace;

@@ -1,6 +1,9 @@
 package io.lodestone.restore.machine.docker;
 
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.docker.engine.ComposeService;
+import io.lodestone.restore.machine.docker.engine.DockerContainer;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
 import io.lodestone.restore.machine.os.YamlNode;
 import java.io.IOException;
 import java.nio.file.Path;

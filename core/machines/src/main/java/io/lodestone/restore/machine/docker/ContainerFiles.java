@@ -1,10 +1,14 @@
 package io.lodestone.restore.machine.docker;
 
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.StartProblem;
-import io.lodestone.restore.machine.systemd.StartFiles;
-import io.lodestone.restore.machine.systemd.UnitNeeds;
+import io.lodestone.restore.machine.docker.engine.ComposeService;
+import io.lodestone.restore.machine.docker.engine.DockerContainer;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.docker.engine.InspectedContainer;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.units.StartFiles;
+import io.lodestone.restore.machine.units.UnitNeeds;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Path;

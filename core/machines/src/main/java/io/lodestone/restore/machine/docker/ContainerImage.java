@@ -2,8 +2,10 @@ package io.lodestone.restore.machine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.json.RecordCodec;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.docker.engine.InspectedContainer;
+import io.lodestone.restore.machine.platform.InstallationRecord;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

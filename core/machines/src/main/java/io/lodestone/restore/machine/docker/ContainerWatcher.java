@@ -2,14 +2,14 @@ package io.lodestone.restore.machine.docker;
 
 import com.google.common.io.Resources;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.StartHook;
 import io.lodestone.restore.machine.os.StablePaths;
 import io.lodestone.restore.machine.os.Systemctl;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.StartHook;
 import io.lodestone.restore.machine.systemd.RepairUnit;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public record ContainerWatcher(AgentUnit agent, Installation installation) imple
 
   /** Returns the names of the containers for which the repair is on. */
   public static List<String> watchedOn(Machine machine) throws IOException {
-    String folder = RepairUnit.FOLDER + ENGINE + ".d/";
+    String folder = UnitFile.FOLDER + ENGINE + ".d/";
     return machine.list(folder).stream()
         .flatMap(file -> containerOf(folder + file).stream())
         .toList();
@@ -62,7 +62,7 @@ public record ContainerWatcher(AgentUnit agent, Installation installation) imple
 
   /** Returns the container whose repair this file turns on, if it does. */
   public static Optional<String> containerOf(String path) {
-    return Optional.of(Pattern.compile(RepairUnit.FOLDER + dropIn("(.+)")).matcher(path))
+    return Optional.of(Pattern.compile(UnitFile.FOLDER + dropIn("(.+)")).matcher(path))
         .filter(Matcher::matches)
         .map(name -> name.group(1));
   }
@@ -94,7 +94,7 @@ public record ContainerWatcher(AgentUnit agent, Installation installation) imple
 
   @Override
   public void requireInstallable() throws IOException, InterruptedException {
-    if (!Files.isWritable(agent.machine().resolve(RepairUnit.FOLDER))
+    if (!Files.isWritable(agent.machine().resolve(UnitFile.FOLDER))
         || !new Systemctl(agent.machine()).isActive(ENGINE)) {
       throw new InvalidConfigException(
           "automatic repair of a container needs root, and Docker as " + ENGINE + " under systemd",
@@ -136,7 +136,7 @@ public record ContainerWatcher(AgentUnit agent, Installation installation) imple
   static void remove(Machine machine, String container) throws IOException, InterruptedException {
     List<Path> files =
         Stream.of(dropIn(container), scriptOf(container), unitOf(container))
-            .map(file -> machine.resolve(RepairUnit.FOLDER + file))
+            .map(file -> machine.resolve(UnitFile.FOLDER + file))
             .filter(Files::exists)
             .toList();
     if (!files.isEmpty()) {
@@ -150,13 +150,13 @@ public record ContainerWatcher(AgentUnit agent, Installation installation) imple
 
   private String unitText(String cluster) throws IOException {
     String script =
-        "/bin/bash " + AgentUnit.argument(Path.of(RepairUnit.FOLDER, scriptOf(container())));
+        "/bin/bash " + AgentUnit.argument(Path.of(UnitFile.FOLDER, scriptOf(container())));
     return String.join(
         "\n",
         "[Unit]",
         "Description=Lodestone check and repair of the data of container " + container(),
         RepairUnit.MEMBER_OPTION + "=" + container(),
-        "ConditionPathExists=" + RepairUnit.FOLDER + dropIn(container()),
+        "ConditionPathExists=" + UnitFile.FOLDER + dropIn(container()),
         "Before=" + ENGINE,
         "PartOf=" + ENGINE,
         "StartLimitIntervalSec=0",

@@ -7,21 +7,24 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachineScan;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.MemberNetwork;
 import io.lodestone.restore.machine.Operation;
-import io.lodestone.restore.machine.Platform;
-import io.lodestone.restore.machine.ScratchRoot;
-import io.lodestone.restore.machine.StartHook;
 import io.lodestone.restore.machine.StartProblem;
+import io.lodestone.restore.machine.docker.engine.DockerContainer;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.docker.engine.InspectedContainer;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
 import io.lodestone.restore.machine.etcd.EtcdProcess;
 import io.lodestone.restore.machine.os.Systemctl;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MachineScan;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.Platform;
+import io.lodestone.restore.machine.platform.ScratchRoot;
+import io.lodestone.restore.machine.platform.StartHook;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +103,7 @@ public final class DockerPlatform implements Platform {
 
   @Override
   public List<String> knownFiles(Machine machine) {
-    return List.of(RepairUnit.FOLDER + ContainerWatcher.dropIn("*"));
+    return List.of(UnitFile.FOLDER + ContainerWatcher.dropIn("*"));
   }
 
   @Override

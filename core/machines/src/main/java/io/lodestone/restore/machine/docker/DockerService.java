@@ -1,10 +1,14 @@
 package io.lodestone.restore.machine.docker;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Service;
-import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.machine.docker.engine.DockerContainer;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.docker.engine.InspectedContainer;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.units.SystemdService;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** A Docker container. If a unit runs it, that unit stops and starts it. Immutable. */
+@JsonTypeName("docker")
 public record DockerService(DockerContainer container, boolean wanted) implements Service {
   @Override
   public String name() {

@@ -2,7 +2,9 @@ package io.lodestone.restore.machine.docker;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.docker.engine.ComposeService;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.util.Optional;
 

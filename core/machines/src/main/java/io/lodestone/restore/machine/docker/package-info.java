@@ -1,6 +1,6 @@
 /**
  * Finds and controls etcd in a Docker container, with or without Compose. Start at {@code
- * DockerPlatform}; only {@code DockerEngine} calls Docker.
+ * DockerPlatform}.
  */
 @NullMarked
 package io.lodestone.restore.machine.docker;

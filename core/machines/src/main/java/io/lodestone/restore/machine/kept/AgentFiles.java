@@ -2,14 +2,13 @@ package io.lodestone.restore.machine.kept;
 
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.files.UsedFilesNote;
-import io.lodestone.restore.machine.ClusterAddresses;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.os.NamedPaths;
-import io.lodestone.restore.machine.systemd.AgentUnit;
-import io.lodestone.restore.machine.systemd.InstalledAgent;
-import io.lodestone.restore.machine.systemd.RepairUnit;
-import io.lodestone.restore.machine.systemd.StartFiles;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.platform.ClusterAddresses;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.InstalledAgent;
+import io.lodestone.restore.machine.units.StartFiles;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -31,7 +30,7 @@ public final class AgentFiles {
   /** Automatic repair counts too, since it runs with the agent's settings. */
   public static boolean includes(String path) {
     return Path.of(path).normalize().startsWith("/etc/lodestone")
-        || path.endsWith(RepairUnit.DROP_IN)
+        || path.endsWith(UnitFile.REPAIR_DROP_IN)
         || path.equals(UsedFilesNote.AGENT_PATH);
   }
 
@@ -51,7 +50,7 @@ public final class AgentFiles {
         NamedPaths.inText(text).forEach(named -> used.add(named.path()));
         used.addAll(unit.environmentFiles());
         unit.files().stream()
-            .filter(path -> path.startsWith(RepairUnit.FOLDER))
+            .filter(path -> path.startsWith(UnitFile.FOLDER))
             .filter(path -> !settings.equals(AgentUnit.SETTINGS) || !isWrittenAnew(path))
             .forEach(used::add);
       }
@@ -61,8 +60,8 @@ public final class AgentFiles {
   }
 
   private static List<UnitFile> installedUnits(Machine machine) throws IOException {
-    Set<String> names = new TreeSet<>(machine.list(RepairUnit.FOLDER));
-    names.removeIf(name -> !KeptRepair.isUnit(RepairUnit.FOLDER + name) || name.endsWith(".d"));
+    Set<String> names = new TreeSet<>(machine.list(UnitFile.FOLDER));
+    names.removeIf(name -> !KeptRepair.isUnit(UnitFile.FOLDER + name) || name.endsWith(".d"));
     if (KeptUnits.enabledOn(machine).contains(AgentUnit.UNIT)) {
       names.add(AgentUnit.UNIT);
     }

@@ -2,7 +2,7 @@ package io.lodestone.restore.machine.kept;
 
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.lodestone.restore.machine.kept;
 
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.distribution.RancherPlatform;
 import io.lodestone.restore.machine.kubeadm.PodVolumes;
-import io.lodestone.restore.machine.kubeadm.StaticPod;
 import io.lodestone.restore.machine.os.NamedPaths;
 import io.lodestone.restore.machine.os.NamedPaths.Reference;
 import io.lodestone.restore.machine.os.YamlNode;

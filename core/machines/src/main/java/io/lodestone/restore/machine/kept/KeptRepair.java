@@ -2,14 +2,15 @@ package io.lodestone.restore.machine.kept;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
-import io.lodestone.restore.machine.ClusterAddresses;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.docker.ContainerWatcher;
-import io.lodestone.restore.machine.systemd.AgentUnit;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.ClusterAddresses;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.restore.machine.systemd.RepairUnit;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,10 +30,10 @@ public final class KeptRepair {
     Optional<String> container = ContainerWatcher.containerOf(file.path());
     if (container.isPresent()) {
       return machine.find(file.path()).isEmpty()
-          && wasInstalled(machine, RepairUnit.FOLDER + ContainerWatcher.unitOf(container.get()));
+          && wasInstalled(machine, UnitFile.FOLDER + ContainerWatcher.unitOf(container.get()));
     }
     Optional<String> unit = KeptUnits.unitOf(file.path());
-    return file.path().endsWith(RepairUnit.DROP_IN)
+    return file.path().endsWith(UnitFile.REPAIR_DROP_IN)
         && unit.isPresent()
         && machine.find(file.path()).isEmpty()
         && wasInstalled(machine, unitPath(unit.get()))
@@ -50,13 +51,13 @@ public final class KeptRepair {
       Machine machine, Installation installation, List<KeptFile> kept) {
     String member = installation.member().name();
     if (kept.stream()
-        .anyMatch(
-            file -> file.path().equals(RepairUnit.FOLDER + ContainerWatcher.dropIn(member)))) {
-      return Optional.of(RepairUnit.FOLDER + ContainerWatcher.unitOf(member))
+        .anyMatch(file -> file.path().equals(UnitFile.FOLDER + ContainerWatcher.dropIn(member)))) {
+      return Optional.of(UnitFile.FOLDER + ContainerWatcher.unitOf(member))
           .filter(path -> machine.find(path).isEmpty());
     }
     return kept.stream()
-            .anyMatch(file -> file.path().equals(RepairUnit.FOLDER + member + RepairUnit.DROP_IN))
+            .anyMatch(
+                file -> file.path().equals(UnitFile.FOLDER + member + UnitFile.REPAIR_DROP_IN))
         ? Optional.of(unitPath(member)).filter(path -> machine.find(path).isEmpty())
         : Optional.empty();
   }
@@ -66,7 +67,7 @@ public final class KeptRepair {
   }
 
   private static String unitPath(String member) {
-    return RepairUnit.FOLDER + RepairUnit.nameFor(member);
+    return UnitFile.FOLDER + RepairUnit.nameFor(member);
   }
 
   /**
@@ -76,9 +77,7 @@ public final class KeptRepair {
   public static void install(Machine machine, MemberDescription member)
       throws IOException, InterruptedException {
     String cluster = clusterOf(machine, member);
-    member
-        .installation()
-        .platform()
+    Platforms.of(member.installation())
         .startHook(AgentUnit.of(machine, Path.of(AgentUnit.SETTINGS)), member.installation())
         .install(cluster);
   }

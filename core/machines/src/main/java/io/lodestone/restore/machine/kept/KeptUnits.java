@@ -4,8 +4,8 @@ import io.lodestone.repository.files.EnabledUnitsNote;
 import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.kubeadm.StaticPod;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.controlplane.StaticPod;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,9 +83,9 @@ public final class KeptUnits {
   /** Reads the links that {@code systemctl enable} makes, which outlast a deleted unit file. */
   public static Set<String> enabledOn(Machine machine) throws IOException {
     Set<String> units = new TreeSet<>();
-    for (String name : machine.list(RepairUnit.FOLDER)) {
+    for (String name : machine.list(UnitFile.FOLDER)) {
       if (name.endsWith(".wants") || name.endsWith(".requires")) {
-        units.addAll(machine.list(RepairUnit.FOLDER + name));
+        units.addAll(machine.list(UnitFile.FOLDER + name));
       }
     }
     return units;

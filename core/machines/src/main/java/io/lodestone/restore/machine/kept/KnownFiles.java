@@ -2,21 +2,21 @@ package io.lodestone.restore.machine.kept;
 
 import com.google.common.base.Splitter;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
-import io.lodestone.restore.machine.Platform;
-import io.lodestone.restore.machine.Platforms;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.controlplane.ApiServer;
+import io.lodestone.restore.machine.controlplane.ControlPlane;
 import io.lodestone.restore.machine.docker.ContainerWatcher;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
-import io.lodestone.restore.machine.kubeadm.ApiServer;
-import io.lodestone.restore.machine.kubeadm.ControlPlanePlatform;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.os.SmallFolders;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.Platform;
 import io.lodestone.restore.machine.systemd.RuntimeFiles;
-import io.lodestone.restore.machine.systemd.SystemdService;
-import io.lodestone.restore.machine.systemd.UnitNeeds;
+import io.lodestone.restore.machine.units.SystemdService;
+import io.lodestone.restore.machine.units.UnitFile;
+import io.lodestone.restore.machine.units.UnitNeeds;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -67,15 +67,15 @@ public final class KnownFiles {
         if (service instanceof SystemdService own) {
           UnitNeeds.files(machine, own.unit())
               .forEach(file -> paths.add(Path.of(file).normalize()));
-          paths.add(Path.of(RepairUnit.FOLDER, own.unit() + RepairUnit.DROP_IN));
+          paths.add(Path.of(UnitFile.FOLDER, own.unit() + UnitFile.REPAIR_DROP_IN));
         }
       }
     }
     for (MemberDescription other : members.others()) {
       other.files().forEach(file -> ofOthers.add(Path.of(file)));
       ofOthers.add(Path.of(InstallationRecord.pathOf(other.name())));
-      ofOthers.add(Path.of(RepairUnit.FOLDER, other.name() + ".d"));
-      ofOthers.add(Path.of(RepairUnit.FOLDER, ContainerWatcher.dropIn(other.name())));
+      ofOthers.add(Path.of(UnitFile.FOLDER, other.name() + ".d"));
+      ofOthers.add(Path.of(UnitFile.FOLDER, ContainerWatcher.dropIn(other.name())));
     }
     paths.addAll(ofMembers);
     paths.removeIf(path -> isOfOtherCluster(path) || machine.find(path.toString()).isEmpty());
@@ -138,7 +138,7 @@ public final class KnownFiles {
     members.others().forEach(other -> kinds.add(other.installation().kind()));
     List<String> used =
         new EtcdSettings(
-                ApiServer.among(machine, ControlPlanePlatform.services(machine))
+                ApiServer.among(machine, ControlPlane.services(machine))
                     .map(ApiServer::flags)
                     .orElse(Map.of()))
             .list("etcd-servers");

@@ -2,17 +2,18 @@ package io.lodestone.restore.machine.kept;
 
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.etcd.EtcdProcess;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.kubeadm.ControlPlanePlatform;
 import io.lodestone.restore.machine.kubeadm.EtcdTopology;
-import io.lodestone.restore.machine.kubeadm.StaticPod;
 import io.lodestone.restore.machine.os.Systemctl;
-import io.lodestone.restore.machine.systemd.StartFiles;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.restore.machine.systemd.SystemdPlatform;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.units.StartFiles;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,7 +128,7 @@ public final class LostFiles {
     if (member.isEmpty()) {
       return isDirectoryLost(file.path());
     }
-    return member.get().platform().hasPackageDefaults(member.get())
+    return Platforms.of(member.get()).hasPackageDefaults(member.get())
         || runsAnotherMember(left.get());
   }
 

@@ -1,11 +1,11 @@
 package io.lodestone.restore.machine.kept;
 
-import io.lodestone.restore.machine.ClusterAddresses;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.docker.DockerService;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.platform.ClusterAddresses;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

@@ -4,17 +4,18 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.files.UsedFilesNote;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartProblem;
 import io.lodestone.restore.machine.docker.DockerService;
 import io.lodestone.restore.machine.etcd.EtcdProgram;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.restore.machine.systemd.RuntimeFiles;
-import io.lodestone.restore.machine.systemd.SystemdService;
 import io.lodestone.restore.machine.systemd.UnitComparison;
-import io.lodestone.restore.machine.systemd.UnitFile;
-import io.lodestone.restore.machine.systemd.UnitNeeds;
+import io.lodestone.restore.machine.units.SystemdService;
+import io.lodestone.restore.machine.units.UnitFile;
+import io.lodestone.restore.machine.units.UnitNeeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ public record StartCheck(
 
   public List<StartProblem> settingsProblems() throws IOException, InterruptedException {
     List<StartProblem> problems =
-        new ArrayList<>(installation.platform().problems(preview, installation, kept));
+        new ArrayList<>(Platforms.of(installation).problems(preview, installation, kept));
     if (member.isPresent() && member.get().forcesNewCluster()) {
       problems.add(
           new StartProblem(
@@ -124,7 +125,7 @@ public record StartCheck(
             ? UnitNeeds.programs(preview, service.unit())
             : List.of();
     return Stream.concat(
-            member.stream().flatMap(own -> installation.platform().programs(own).stream()),
+            member.stream().flatMap(own -> Platforms.of(installation).programs(own).stream()),
             ofUnit.stream())
         .filter(program -> kept.stream().noneMatch(file -> file.path().equals(program)))
         .toList();

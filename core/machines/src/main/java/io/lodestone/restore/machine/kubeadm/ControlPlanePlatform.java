@@ -3,25 +3,22 @@ package io.lodestone.restore.machine.kubeadm;
 import io.lodestone.restore.machine.ExternalEtcd;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachineScan;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.Operation;
-import io.lodestone.restore.machine.Platform;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.controlplane.ApiServer;
+import io.lodestone.restore.machine.controlplane.ControlPlane;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
-import io.lodestone.restore.machine.systemd.SystemdService;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.platform.MachineScan;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.Platform;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** A Kubernetes control plane whose etcd is on other machines. It has no member. */
 public final class ControlPlanePlatform implements Platform {
-  private static final List<String> CONTROL_PLANE =
-      List.of("kube-apiserver", "kube-controller-manager", "kube-scheduler");
-
   /** Not /var/lib/etcd, where a retired member's data must stay as they are. */
   public static final String NO_DATA = "/var/lib/lodestone-recover/no-member";
 
@@ -31,7 +28,7 @@ public final class ControlPlanePlatform implements Platform {
     if (machine.find(StaticPod.manifestOf("etcd")).isPresent()) {
       return Optional.empty();
     }
-    List<Service> services = services(machine);
+    List<Service> services = ControlPlane.services(machine);
     EtcdSettings flags =
         new EtcdSettings(ApiServer.among(machine, services).map(ApiServer::flags).orElse(Map.of()));
     List<String> endpoints = flags.list("etcd-servers");
@@ -54,20 +51,6 @@ public final class ControlPlanePlatform implements Platform {
                 false),
             new ExternalEtcd(endpoints),
             services));
-  }
-
-  /** Returns the machine's control plane, in the order in which it starts. */
-  public static List<Service> services(Machine machine) throws IOException, InterruptedException {
-    List<Service> services = new ArrayList<>();
-    for (String program : CONTROL_PLANE) {
-      String unit = UnitFile.withSuffix(program);
-      if (machine.find(StaticPod.manifestOf(program)).isPresent()) {
-        services.add(StaticPod.found(machine, program, List.of()));
-      } else if (UnitFile.read(machine, unit).isPresent()) {
-        services.add(SystemdService.found(machine, unit, Optional.empty()));
-      }
-    }
-    return services;
   }
 
   @Override

@@ -9,7 +9,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Remark;
-import io.lodestone.restore.machine.systemd.SystemdService;
+import io.lodestone.restore.machine.units.SystemdService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

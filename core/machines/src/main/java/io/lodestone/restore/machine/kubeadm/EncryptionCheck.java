@@ -8,6 +8,7 @@ import io.lodestone.kubernetes.print.KubectlYaml;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.controlplane.ApiServer;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.InvalidConfigException;

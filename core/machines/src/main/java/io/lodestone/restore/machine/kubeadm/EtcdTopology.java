@@ -3,6 +3,7 @@ package io.lodestone.restore.machine.kubeadm;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.os.YamlNode;
 import java.io.IOException;

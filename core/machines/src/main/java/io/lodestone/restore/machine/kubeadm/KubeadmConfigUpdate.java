@@ -5,6 +5,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Remark;
+import io.lodestone.restore.machine.controlplane.ApiServer;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.os.YamlNode;
 import java.io.IOException;

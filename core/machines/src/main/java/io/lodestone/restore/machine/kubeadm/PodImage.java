@@ -2,8 +2,9 @@ package io.lodestone.restore.machine.kubeadm;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.os.YamlNode;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.lodestone.restore.machine.kubeadm;
 
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.os.NamedPaths;
 import io.lodestone.restore.machine.os.SmallFolders;

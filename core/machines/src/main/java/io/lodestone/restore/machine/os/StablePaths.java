@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -47,5 +48,12 @@ public final class StablePaths {
       }
     }
     return real;
+  }
+
+  /**
+   * Returns the script that has started this process; empty if the process was started otherwise.
+   */
+  public static Optional<Path> ownLauncher() {
+    return Optional.ofNullable(System.getProperty("lodestone.launcher")).map(Path::of);
   }
 }

@@ -3,13 +3,13 @@ package io.lodestone.restore.machine.repair;
 import com.google.common.collect.Streams;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.docker.ContainerWatcher;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
+import io.lodestone.restore.machine.find.InstallationFinder;
 import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.systemd.RepairUnit;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
   public static List<InstalledRepair> on(Machine machine) throws IOException {
     List<String> declared = declaredOn(machine);
     return Streams.concat(
-            machine.list(RepairUnit.FOLDER).stream(),
+            machine.list(UnitFile.FOLDER).stream(),
             UnitFile.names(machine).stream(),
             ContainerWatcher.watchedOn(machine).stream(),
             declared.stream())
@@ -82,8 +82,8 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
    */
   private static List<String> declaredOn(Machine machine) throws IOException {
     List<String> members = new ArrayList<>();
-    for (String name : machine.list(RepairUnit.FOLDER)) {
-      if (KeptRepair.isUnit(RepairUnit.FOLDER + name) && name.endsWith(".service")) {
+    for (String name : machine.list(UnitFile.FOLDER)) {
+      if (KeptRepair.isUnit(UnitFile.FOLDER + name) && name.endsWith(".service")) {
         members.addAll(UnitFile.option(machine, name, RepairUnit.MEMBER_OPTION));
       }
     }
@@ -91,13 +91,13 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
   }
 
   private boolean hasDropIn() {
-    return machine.find(RepairUnit.FOLDER + etcdUnit + RepairUnit.DROP_IN).isPresent()
-        || machine.find(RepairUnit.FOLDER + ContainerWatcher.dropIn(etcdUnit)).isPresent();
+    return machine.find(UnitFile.FOLDER + etcdUnit + UnitFile.REPAIR_DROP_IN).isPresent()
+        || machine.find(UnitFile.FOLDER + ContainerWatcher.dropIn(etcdUnit)).isPresent();
   }
 
   private boolean isWatched() {
     return Stream.of(ContainerWatcher.dropIn(etcdUnit), ContainerWatcher.unitOf(etcdUnit))
-        .anyMatch(file -> machine.find(RepairUnit.FOLDER + file).isPresent());
+        .anyMatch(file -> machine.find(UnitFile.FOLDER + file).isPresent());
   }
 
   /** Returns the name of the unit that runs the repair. */
@@ -144,8 +144,10 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
 
   private void requireStartedByDropIn() throws IOException {
     String dropIn =
-        RepairUnit.FOLDER
-            + (isWatched() ? ContainerWatcher.dropIn(etcdUnit) : etcdUnit + RepairUnit.DROP_IN);
+        UnitFile.FOLDER
+            + (isWatched()
+                ? ContainerWatcher.dropIn(etcdUnit)
+                : etcdUnit + UnitFile.REPAIR_DROP_IN);
     List<String> starters =
         isWatched()
             ? machine.text(dropIn).stream().toList()
@@ -154,7 +156,7 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
       throw new LodestoneException(
               "nothing starts it, since " + dropIn + " is missing, masked or overridden",
               "to turn it off for good, delete that file and "
-                  + RepairUnit.FOLDER
+                  + UnitFile.FOLDER
                   + unitName()
                   + ". Otherwise install it again")
           .remediedBy(RecoveryRemedy.INSTALL_REPAIR);

@@ -1,7 +1,7 @@
 package io.lodestone.restore.machine.repair;
 
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.platform.InstallationRecord;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.concurrent.Processes;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootPrograms;
 import java.io.BufferedReader;
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteCalls<T extends AutoCloseable> {
 
-  private static final JsonMapper JSON = JsonMappers.withOptionalsAndTimes().build();
+  private static final JsonMapper JSON =
+      JsonMappers.withOptionalsAndTimes().addModule(Platforms.serviceTypes()).build();
 
   /** The replies to so many calls fit into a pipe, so neither side blocks the other. */
   private static final int MAX_UNANSWERED = 16;

@@ -3,6 +3,7 @@ package io.lodestone.restore.machine.ssh;
 import com.google.common.hash.Hashing;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.ShellWords;
+import io.lodestone.restore.machine.os.StablePaths;
 import io.lodestone.restore.root.RootPrograms;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
@@ -72,13 +73,6 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
       command -v lodestone >/dev/null || [ ! -w /usr/bin ] || ln -sf "$1/lodestone" /usr/bin/lodestone
       echo "$1"
       """;
-
-  /**
-   * Returns the script that has started this process; empty if the process was started otherwise.
-   */
-  public static Optional<Path> ownLauncher() {
-    return Optional.ofNullable(System.getProperty("lodestone.launcher")).map(Path::of);
-  }
 
   /** Finds the program in the usual places, and uses sudo unless the login is root. */
   public static RemoteProgram on(String host, List<String> ssh) {
@@ -182,7 +176,7 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
 
   /** Returns where this program is installed; empty in a checkout, which cannot be copied. */
   public static Optional<Path> installedFolder() {
-    return ownLauncher()
+    return StablePaths.ownLauncher()
         .map(DurableFiles::parent)
         .filter(folder -> Files.isDirectory(folder.resolve("lib/jvm")));
   }

@@ -2,12 +2,12 @@ package io.lodestone.restore.machine.store;
 
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachineScan;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.Operation;
-import io.lodestone.restore.machine.Platform;
-import io.lodestone.restore.machine.systemd.SystemdService;
-import io.lodestone.restore.machine.systemd.UnitFile;
+import io.lodestone.restore.machine.platform.MachineScan;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.Platform;
+import io.lodestone.restore.machine.units.SystemdService;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

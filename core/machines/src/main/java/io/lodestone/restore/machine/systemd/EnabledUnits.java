@@ -5,6 +5,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.os.Systemctl;
+import io.lodestone.restore.machine.units.SystemdService;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import java.io.IOException;

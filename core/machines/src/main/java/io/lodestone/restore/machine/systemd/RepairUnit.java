@@ -3,11 +3,12 @@ package io.lodestone.restore.machine.systemd;
 import com.google.common.io.Resources;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.StartHook;
 import io.lodestone.restore.machine.os.StablePaths;
 import io.lodestone.restore.machine.os.Systemctl;
+import io.lodestone.restore.machine.platform.StartHook;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -28,8 +29,6 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   /** Holds what a repair remembers until the next boot. */
   public static final String RUNTIME_DIRECTORY = "/run/lodestone-repair/";
 
-  public static final String DROP_IN = ".d/lodestone-repair.conf";
-  public static final String FOLDER = "/etc/systemd/system/";
   public static final String GUARD = "start-guard";
 
   /** Names the member in a repair's unit, so that a lost drop-in is noticed. systemd ignores it. */
@@ -37,8 +36,8 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
 
   @Override
   public void requireInstallable() throws IOException, InterruptedException {
-    Installation found = new InstallationFinder(agent.machine()).find(Optional.of(etcdUnit));
-    if (!Files.isWritable(agent.machine().resolve(FOLDER))) {
+    Installation found = SystemdPlatform.memberOf(agent.machine(), etcdUnit).installation();
+    if (!Files.isWritable(agent.machine().resolve(UnitFile.FOLDER))) {
       throw new InvalidConfigException("only root can change " + etcdUnit, "run this as root");
     }
     if (agent.machine().find(found.dataDirectory() + "/member").isEmpty()) {
@@ -55,7 +54,9 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   public static void requireLastCheckRan(Machine machine, String etcdUnit) {
     if (wasSkipped(machine, etcdUnit)) {
       String unit =
-          machine.find(FOLDER + nameFor(etcdUnit)).isPresent() ? nameFor(etcdUnit) : etcdUnit;
+          machine.find(UnitFile.FOLDER + nameFor(etcdUnit)).isPresent()
+              ? nameFor(etcdUnit)
+              : etcdUnit;
       throw new LodestoneException(
           "the last check of " + etcdUnit + " could not run",
           "see 'journalctl -u "
@@ -68,13 +69,13 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
 
   @Override
   public boolean isOn() {
-    return agent.machine().find(FOLDER + etcdUnit + DROP_IN).isPresent();
+    return agent.machine().find(UnitFile.FOLDER + etcdUnit + UnitFile.REPAIR_DROP_IN).isPresent();
   }
 
   @Override
   public void remove() throws IOException, InterruptedException {
-    for (String file : List.of(etcdUnit + DROP_IN, name(), guardName())) {
-      RootFiles.deleteIfExists(agent.machine().resolve(FOLDER + file));
+    for (String file : List.of(etcdUnit + UnitFile.REPAIR_DROP_IN, name(), guardName())) {
+      RootFiles.deleteIfExists(agent.machine().resolve(UnitFile.FOLDER + file));
     }
     RootFiles.deleteIfExists(agent.machine().resolve(RUNTIME_DIRECTORY + etcdUnit + ".unchecked"));
     new Systemctl(agent.machine()).reload();
@@ -104,7 +105,7 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
     requireLastCheckRan(agent.machine(), etcdUnit);
     boolean always = systemctl.property(etcdUnit, "Restart").equals("always");
     write(
-        etcdUnit + DROP_IN,
+        etcdUnit + UnitFile.REPAIR_DROP_IN,
         dropInText(always ? "always" : "on-failure") + optionalWorkingDirectoryText());
     systemctl.reload();
   }
@@ -120,7 +121,7 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
         "[Unit]",
         "Description=Lodestone check and repair of the data of " + etcdUnit,
         MEMBER_OPTION + "=" + etcdUnit,
-        "ConditionPathExists=" + FOLDER + guardName(),
+        "ConditionPathExists=" + UnitFile.FOLDER + guardName(),
         "StartLimitIntervalSec=0",
         "",
         "[Service]",
@@ -128,7 +129,7 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
         "Environment=" + AgentUnit.quoted("JAVA_HOME=" + StablePaths.javaHome()),
         "EnvironmentFile=-" + agent.environmentFile().toString().replace("%", "%%"),
         "ExecStart=/bin/bash "
-            + AgentUnit.argument(Path.of(FOLDER, guardName()))
+            + AgentUnit.argument(Path.of(UnitFile.FOLDER, guardName()))
             + " "
             + checkCommand(agent, etcdUnit, cluster),
         "OOMPolicy=continue",
@@ -150,7 +151,7 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   private String dropInText(String restart) {
     return String.join(
         "\n",
-        "# To turn automatic repair off, delete this file and " + FOLDER + name() + ",",
+        "# To turn automatic repair off, delete this file and " + UnitFile.FOLDER + name() + ",",
         "# and run 'systemctl daemon-reload'.",
         "[Unit]",
         "StartLimitIntervalSec=0",
@@ -172,8 +173,7 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
    */
   private String optionalWorkingDirectoryText() throws IOException, InterruptedException {
     Optional<Path> data =
-        new InstallationFinder(agent.machine())
-            .describe(Optional.of(etcdUnit))
+        SystemdPlatform.memberOf(agent.machine(), etcdUnit)
             .settings()
             .get("data-dir")
             .map(Path::of)
@@ -193,6 +193,6 @@ public record RepairUnit(AgentUnit agent, String etcdUnit) implements StartHook 
   }
 
   public static void write(Machine machine, String name, String text) throws IOException {
-    RootFiles.write(machine.resolve(FOLDER + name), text, RootFiles.PUBLIC);
+    RootFiles.write(machine.resolve(UnitFile.FOLDER + name), text, RootFiles.PUBLIC);
   }
 }

@@ -1,8 +1,11 @@
 package io.lodestone.restore.machine.systemd;
 
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.StartProblem;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.units.StartFiles;
+import io.lodestone.restore.machine.units.UnitFile;
+import io.lodestone.restore.machine.units.UnitNeeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

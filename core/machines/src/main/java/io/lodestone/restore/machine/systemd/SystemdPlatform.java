@@ -1,18 +1,23 @@
 package io.lodestone.restore.machine.systemd;
 
 import com.google.common.collect.Maps;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachineScan;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.Operation;
-import io.lodestone.restore.machine.Platform;
-import io.lodestone.restore.machine.StartHook;
 import io.lodestone.restore.machine.etcd.EtcdLaunch;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.os.Systemctl;
+import io.lodestone.restore.machine.platform.MachineScan;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.platform.Platform;
+import io.lodestone.restore.machine.platform.StartHook;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.StartFiles;
+import io.lodestone.restore.machine.units.SystemdService;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +72,19 @@ public final class SystemdPlatform implements Platform {
                 SystemdService.found(machine, name, Optional.empty()))
             .startedBy(files);
     return observed.isPresent() ? member.asObserved() : member;
+  }
+
+  /** Describes the member of one unit. Fails with a hint if that runs none. */
+  static MemberDescription memberOf(Machine machine, String unit)
+      throws IOException, InterruptedException {
+    SystemdPlatform platform = new SystemdPlatform();
+    MachineScan scan = new MachineScan(machine, Optional.of(unit));
+    if (!platform.names(scan).contains(unit)) {
+      throw new LodestoneException(
+          unit + " runs no etcd on " + machine.hostName(),
+          "check it with 'systemctl cat " + unit + "'");
+    }
+    return platform.describe(scan, unit);
   }
 
   /**

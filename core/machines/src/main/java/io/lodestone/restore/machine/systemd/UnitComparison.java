@@ -2,11 +2,14 @@ package io.lodestone.restore.machine.systemd;
 
 import com.google.common.collect.Sets;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachineScan;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartProblem;
 import io.lodestone.restore.machine.etcd.EtcdLaunch;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
+import io.lodestone.restore.machine.platform.MachineScan;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.units.StartFiles;
+import io.lodestone.restore.machine.units.SystemdService;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -4,13 +4,14 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Hardening;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.MemberInstaller;
 import io.lodestone.restore.machine.os.SystemUsers;
 import io.lodestone.restore.machine.os.Systemctl;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.units.SystemdService;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.root.FileOwners;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.settings.TextFile;
@@ -96,11 +97,11 @@ public record UnitInstaller(Machine machine, String unit, String command, Option
   }
 
   private Path unitFile() {
-    return machine.resolve(RepairUnit.FOLDER + unit);
+    return machine.resolve(UnitFile.FOLDER + unit);
   }
 
   private Path dropIn() {
-    return machine.resolve(RepairUnit.FOLDER + unit + ".d/member.conf");
+    return machine.resolve(UnitFile.FOLDER + unit + ".d/member.conf");
   }
 
   private SystemdService service() {
@@ -205,7 +206,7 @@ public record UnitInstaller(Machine machine, String unit, String command, Option
       writeSettings(variables, hardeningText(applicable(old), name));
     }
     String data = MemberInstaller.dataDirectory(name);
-    if (!new InstallationFinder(machine).find(Optional.of(unit)).dataDirectory().equals(data)) {
+    if (!SystemdPlatform.memberOf(machine, unit).installation().dataDirectory().equals(data)) {
       throw new LodestoneException(
           "another drop-in overrides " + dropIn(),
           "find it with 'systemctl cat " + unit + "', and remove it");

@@ -1,13 +1,15 @@
 package io.lodestone.restore.machine.systemd;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MachineScan;
 import io.lodestone.restore.machine.etcd.EtcdLaunch;
 import io.lodestone.restore.machine.etcd.EtcdProcess;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.os.Systemctl;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MachineScan;
+import io.lodestone.restore.machine.units.EnvironmentFile;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.nio.file.Files;

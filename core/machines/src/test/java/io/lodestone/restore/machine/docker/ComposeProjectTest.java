@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.restore.machine.FolderMachine;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.ScratchRoot;
 import io.lodestone.restore.machine.StartProblem;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.ScratchRoot;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.sandbox.ProgramFolders;
 import java.io.IOException;
@@ -101,7 +102,7 @@ final class ComposeProjectTest {
           restored.resolve(path), host.machine.text(path).orElseThrow(), RootFiles.PRIVATE);
     }
     Installation member = docker.describe().installation();
-    return member.platform().verify(new ScratchRoot(restored, host.machine), member).stream()
+    return Platforms.of(member).verify(new ScratchRoot(restored, host.machine), member).stream()
         .map(StartProblem::text)
         .toList();
   }
@@ -164,7 +165,7 @@ final class ComposeProjectTest {
     assertThat(problemsWith(keptFiles())).singleElement().asString().contains("variable LANG");
 
     host.unit(
-        RepairUnit.FOLDER + "app.service",
+        UnitFile.FOLDER + "app.service",
         "Environment=LANG=C",
         "ExecStart=/usr/bin/docker compose --project-directory /srv/app up -d");
     assertThat(problemsWith(keptFiles())).isEmpty();
@@ -198,10 +199,10 @@ final class ComposeProjectTest {
     docker.record();
     Installation member = docker.describe().installation();
     Files.delete(host.machine.resolve("/etc/app/absolute.yaml"));
-    assertThat(member.platform().problems(host.machine, member, List.of())).isEmpty();
+    assertThat(Platforms.of(member).problems(host.machine, member, List.of())).isEmpty();
 
     Files.delete(host.machine.resolve("/run/container"));
-    assertThat(member.platform().problems(host.machine, member, List.of()))
+    assertThat(Platforms.of(member).problems(host.machine, member, List.of()))
         .singleElement()
         .asString()
         .contains("needs /etc/app/absolute.yaml");
@@ -211,7 +212,7 @@ final class ComposeProjectTest {
   void namesWhatIsUsedAndNotKept() throws Exception {
     Installation member = docker.describe().installation();
 
-    assertThat(member.platform().notKept(host.machine, member))
+    assertThat(Platforms.of(member).notKept(host.machine, member))
         .containsExactly("/srv/app/plugins", "the volume logs");
   }
 }

@@ -9,7 +9,9 @@ import io.lodestone.restore.machine.FolderMachine;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.StartProblem;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -50,7 +52,7 @@ final class ContainerDefinitionTest {
   private List<StartProblem> problemsWithoutEngine() throws Exception {
     Installation member = docker.describe().installation();
     docker.host.endProcesses();
-    return member.platform().problems(machine, member, List.of());
+    return Platforms.of(member).problems(machine, member, List.of());
   }
 
   @Test
@@ -76,7 +78,7 @@ final class ContainerDefinitionTest {
 
   @Test
   void keepsDefinitionOnlyUnlessUnitCreatesContainer() throws Exception {
-    String unit = RepairUnit.FOLDER + "db.service";
+    String unit = UnitFile.FOLDER + "db.service";
     docker.host.unit(unit, "ExecStart=/usr/bin/docker start -a app-etcd-1");
     docker.record();
     assertThat(machine.resolve(PATH)).exists();
@@ -92,7 +94,7 @@ final class ContainerDefinitionTest {
     Files.delete(machine.resolve("/run/container"));
     Installation member = docker.describe().installation();
 
-    assertThat(member.platform().problems(machine, member, List.of()))
+    assertThat(Platforms.of(member).problems(machine, member, List.of()))
         .singleElement()
         .asString()
         .contains("lacks the image scripted-etcd");

@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lodestone.restore.machine.FolderMachine;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.ScratchRoot;
 import io.lodestone.restore.machine.StartProblem;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.platform.ScratchRoot;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +151,7 @@ final class ContainerImageTest {
     }
     if (creator == Creator.UNIT) {
       docker.host.unit(
-          RepairUnit.FOLDER + "db.service",
+          UnitFile.FOLDER + "db.service",
           "ExecStart=/usr/bin/docker run --name app-etcd-1 scripted-etcd");
     }
     docker.record();
@@ -173,11 +174,11 @@ final class ContainerImageTest {
 
   private List<StartProblem> gaps() throws Exception {
     Installation member = docker.describe().installation();
-    return member.platform().verify(new ScratchRoot(machine, machine), member);
+    return Platforms.of(member).verify(new ScratchRoot(machine, machine), member);
   }
 
   private void fetch() throws Exception {
     Installation member = docker.describe().installation();
-    member.platform().fetchImage(machine, member);
+    Platforms.of(member).fetchImage(machine, member);
   }
 }

@@ -7,8 +7,9 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.restore.machine.FolderMachine;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.os.Systemctl;
-import io.lodestone.restore.machine.systemd.RepairUnit;
+import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class ContainerUnitTest {
   @CanIgnoreReturnValue
   private Installation runByUnit(String arguments, String option) throws Exception {
     docker.host.unit(
-        RepairUnit.FOLDER + UNIT,
+        UnitFile.FOLDER + UNIT,
         "WorkingDirectory=/srv/app",
         "ExecStart=/usr/bin/docker compose " + arguments,
         option);
@@ -55,10 +56,10 @@ final class ContainerUnitTest {
   void retiresOnlyEtcdOfProject(String arguments) throws Exception {
     docker.addApplication("no");
     Installation member = runByUnit(arguments, "Restart=always");
-    assertThat(member.platform().planRetirement(machine, member).orElseThrow().text())
+    assertThat(Platforms.of(member).planRetirement(machine, member).orElseThrow().text())
         .contains("only container app-etcd-1 is stopped", "waits for its health");
 
-    member.platform().retire(machine, member);
+    Platforms.of(member).retire(machine, member);
 
     assertThat(docker.isRunning()).isFalse();
     assertThat(systemctl.isActive(UNIT)).isTrue();
@@ -69,7 +70,7 @@ final class ContainerUnitTest {
   void keepsRetiredEtcdFromStarting() throws Exception {
     docker.addApplication("always");
     Installation member = runByUnit("up", "");
-    member.platform().retire(machine, member);
+    Platforms.of(member).retire(machine, member);
 
     assertThat(EtcdRelease.installed()).isNotEmpty();
     for (EtcdRelease release : EtcdRelease.installed()) {
@@ -101,9 +102,9 @@ final class ContainerUnitTest {
       docker.addApplication("always");
     }
     Installation member = runByUnit(arguments, "Restart=always");
-    assertThat(member.platform().planRetirement(machine, member)).isEmpty();
+    assertThat(Platforms.of(member).planRetirement(machine, member)).isEmpty();
 
-    member.platform().retire(machine, member);
+    Platforms.of(member).retire(machine, member);
 
     assertThat(systemctl.isActive(UNIT)).isFalse();
     assertThat(systemctl.isEnabled(UNIT)).isFalse();
@@ -119,9 +120,9 @@ final class ContainerUnitTest {
     docker.addApplication("always");
     Installation member = runByUnit(arguments, option);
 
-    assertThatThrownBy(() -> member.platform().planRetirement(machine, member))
+    assertThatThrownBy(() -> Platforms.of(member).planRetirement(machine, member))
         .hasMessageContaining("would stop apisix");
-    assertThatThrownBy(() -> member.platform().retire(machine, member))
+    assertThatThrownBy(() -> Platforms.of(member).retire(machine, member))
         .hasMessageContaining("would stop apisix");
     assertThat(docker.isRunning()).isTrue();
     assertThat(systemctl.isEnabled(UNIT)).isTrue();
@@ -140,7 +141,7 @@ final class ContainerUnitTest {
     docker.addApplication(restartPolicy);
     Installation member = runByUnit(arguments, option);
 
-    member.stop(machine);
+    Platforms.of(member).stopAll(machine, member);
 
     assertThat(docker.isRunning()).isFalse();
     assertThat(systemctl.isActive(UNIT)).isEqualTo(!isStopped);
@@ -160,8 +161,7 @@ final class ContainerUnitTest {
     Installation member = docker.describe().installation();
 
     List<Boolean> running =
-        member
-            .platform()
+        Platforms.of(member)
             .whileStopped(
                 machine, member, () -> List.of(docker.isRunning(), systemctl.isActive(UNIT)));
 
@@ -187,6 +187,6 @@ final class ContainerUnitTest {
     docker.host.program("/srv/app/prepare", "");
     runByUnit("up -d", "ExecStartPre=/srv/app/prepare");
 
-    assertThat(docker.describe().files()).contains(RepairUnit.FOLDER + UNIT, "/srv/app/prepare");
+    assertThat(docker.describe().files()).contains(UnitFile.FOLDER + UNIT, "/srv/app/prepare");
   }
 }

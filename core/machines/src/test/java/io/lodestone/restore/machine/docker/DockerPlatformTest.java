@@ -6,19 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
-import io.lodestone.restore.machine.ClusterAddresses;
 import io.lodestone.restore.machine.FolderMachine;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.MemberNetwork;
 import io.lodestone.restore.machine.Operation;
 import io.lodestone.restore.machine.PlatformContract;
-import io.lodestone.restore.machine.PlatformsTest;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
+import io.lodestone.restore.machine.find.PlatformsTest;
 import io.lodestone.restore.machine.kept.KnownFiles;
 import io.lodestone.restore.machine.kept.StartCheck;
 import io.lodestone.restore.machine.os.Systemctl;
+import io.lodestone.restore.machine.platform.ClusterAddresses;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +144,7 @@ final class DockerPlatformTest extends PlatformContract {
         .put("Destination", "/logs");
     docker.change("/State", "Pid", 70);
     docker.record();
-    assertThat(find().platform().notKept(host.machine, find()))
+    assertThat(Platforms.of(find()).notKept(host.machine, find()))
         .anyMatch(used -> used.startsWith("/srv/logs,"))
         .noneMatch(used -> used.contains(VOLUME));
 
@@ -161,11 +163,11 @@ final class DockerPlatformTest extends PlatformContract {
         Map.of(
             "2379/tcp", List.of(Map.of("HostPort", "12379"), Map.of("HostPort", "12379")),
             "2380/tcp", List.of(Map.of("HostPort", "12380"))));
-    assertThat(find().platform().ownNetwork(host.machine, docker.describe()))
+    assertThat(Platforms.of(find()).ownNetwork(host.machine, docker.describe()))
         .contains(new MemberNetwork(70, List.of(2379), List.of(12379)));
 
     docker.change("/HostConfig", "NetworkMode", "host");
-    assertThat(find().platform().ownNetwork(host.machine, docker.describe())).isEmpty();
+    assertThat(Platforms.of(find()).ownNetwork(host.machine, docker.describe())).isEmpty();
   }
 
   @Test
@@ -185,7 +187,7 @@ final class DockerPlatformTest extends PlatformContract {
         "/etc/systemd/system/db.service",
         "ExecStart=/usr/bin/docker run --rm --name=app-etcd-1 image");
 
-    find().stop(host.machine);
+    Platforms.of(find()).stopAll(host.machine, find());
 
     assertThat(new Systemctl(host.machine).isActive("db.service")).isFalse();
   }
@@ -264,8 +266,7 @@ final class DockerPlatformTest extends PlatformContract {
 
     assertThatThrownBy(
             () ->
-                member
-                    .platform()
+                Platforms.of(member)
                     .whileStopped(
                         host.machine,
                         member,

@@ -3,9 +3,10 @@ package io.lodestone.restore.machine.docker;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.machine.FolderMachine;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
-import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.docker.engine.DockerEngine;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ final class FolderDocker {
 
   /** Does what the agent does each minute. */
   void record() throws IOException, InterruptedException {
-    InstallationRecord.save(host.machine, describe(), "1f");
+    InstallationRecords.save(host.machine, describe(), "1f");
   }
 
   boolean isRunning() throws IOException, InterruptedException {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.files.UsedFilesNote;
 import io.lodestone.restore.machine.FolderMachine;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
-import io.lodestone.restore.machine.MemberDescription;
 import io.lodestone.restore.machine.StartProblem;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ final class StartCheckTest {
   }
 
   private void record() throws Exception {
-    InstallationRecord.save(host.machine, describe(), "1f");
+    InstallationRecords.save(host.machine, describe(), "1f");
   }
 
   private List<StartProblem> problems() throws Exception {

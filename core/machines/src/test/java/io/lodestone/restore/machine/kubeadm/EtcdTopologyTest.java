@@ -3,6 +3,7 @@ package io.lodestone.restore.machine.kubeadm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.lodestone.restore.machine.ExternalEtcd;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.controlplane.StaticPod;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.restore.machine.FolderMachine;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.controlplane.StaticPod;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.Platforms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +67,6 @@ final class PodImageTest {
 
   private void fetch() throws Exception {
     Installation member = new InstallationFinder(host.machine).find(Optional.empty());
-    member.platform().fetchImage(host.machine, member);
+    Platforms.of(member).fetchImage(host.machine, member);
   }
 }

@@ -3,8 +3,9 @@ package io.lodestone.restore.machine.systemd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.restore.machine.FolderMachine;
-import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationFinder;
 import io.lodestone.restore.machine.os.Systemctl;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -20,7 +21,7 @@ final class EnabledUnitsTest {
   @ValueSource(booleans = {true, false})
   void warnsOnlyOfUnplannedChange(boolean planned, @TempDir Path folder) throws Exception {
     FolderMachine host = new FolderMachine(folder.resolve("root"));
-    host.write(RepairUnit.FOLDER + UNIT, "[Service]\nExecStart=/usr/bin/etcd\n");
+    host.write(UnitFile.FOLDER + UNIT, "[Service]\nExecStart=/usr/bin/etcd\n");
     Systemctl systemctl = new Systemctl(host.machine);
     systemctl.disable(UNIT);
     EnabledUnits units =

@@ -3,6 +3,8 @@ package io.lodestone.restore.machine.systemd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.restore.machine.FolderMachine;
+import io.lodestone.restore.machine.units.AgentUnit;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -53,7 +55,7 @@ final class RepairUnitTest {
 
   private void install(String working, String data) throws Exception {
     host.unit(
-        RepairUnit.FOLDER + UNIT,
+        UnitFile.FOLDER + UNIT,
         "WorkingDirectory=" + working,
         "ExecStart=/usr/bin/etcd --data-dir=" + data);
     repair.install("default");

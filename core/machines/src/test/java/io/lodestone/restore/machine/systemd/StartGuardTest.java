@@ -7,10 +7,10 @@ import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.etcdfile.wal.EtcdStartBlocker;
 import io.lodestone.etcdfile.wal.NewClusterLog;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.sandbox.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +103,7 @@ final class StartGuardTest {
     write(TEMPLATE, "[Service]\nExecStart=/opt/start-etcd\n");
     assertThat(exitCodeAround(CRASH)).isEqualTo(7);
 
-    InstallationRecord.save(machine, member.asObserved(), "1f");
+    InstallationRecords.save(machine, member.asObserved(), "1f");
     assertThat(exitCodeAround(CRASH)).isZero();
   }
 

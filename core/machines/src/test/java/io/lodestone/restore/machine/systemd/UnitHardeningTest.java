@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.restore.machine.Hardening;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberInstaller;
+import io.lodestone.restore.machine.units.UnitFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ final class UnitHardeningTest {
     for (String path : List.of(program, "/usr/bin/systemctl")) {
       assertThat(write(machine, path, "#!/bin/sh\n").toFile().setExecutable(true)).isTrue();
     }
-    write(machine, RepairUnit.FOLDER + UNIT, "[Service]\nExecStart=" + program + "\n" + options);
+    write(machine, UnitFile.FOLDER + UNIT, "[Service]\nExecStart=" + program + "\n" + options);
     return machine;
   }
 
@@ -42,7 +43,7 @@ final class UnitHardeningTest {
     new UnitInstaller(target, UNIT, newProgram, Optional.empty())
         .install(
             "new", Map.of("ETCD_DATA_DIR", MemberInstaller.dataDirectory("new")), Map.of(), old);
-    return Files.readAllLines(target.resolve(RepairUnit.FOLDER + UNIT + ".d/member.conf")).stream()
+    return Files.readAllLines(target.resolve(UnitFile.FOLDER + UNIT + ".d/member.conf")).stream()
         .dropWhile(line -> !line.contains("hardening"))
         .skip(1)
         .toList();

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.restore.machine.FolderMachine;
-import io.lodestone.restore.machine.InstallationFinder;
-import io.lodestone.restore.machine.InstallationRecord;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MemberDescription;
-import io.lodestone.restore.machine.PlatformsTest;
+import io.lodestone.restore.machine.find.AgentInstaller;
+import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.find.PlatformsTest;
+import io.lodestone.restore.machine.platform.InstallationRecord;
+import io.lodestone.restore.machine.platform.MemberDescription;
+import io.lodestone.restore.machine.units.AgentUnit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +43,7 @@ final class UnitObservationTest {
   }
 
   private void recordAndStop() throws Exception {
-    InstallationRecord.save(host.machine, describe(), "1f");
+    InstallationRecords.save(host.machine, describe(), "1f");
     host.endProcesses();
   }
 
@@ -112,7 +115,7 @@ final class UnitObservationTest {
 
   @Test
   void prefersPlainUnitToEarlierProcessAndRecord() throws Exception {
-    InstallationRecord.save(host.machine, describe(), "1f");
+    InstallationRecords.save(host.machine, describe(), "1f");
     host.unit(UNIT, "ExecStart=/usr/bin/etcd --data-dir /plain");
     assertThat(describe().installation().dataDirectory()).isEqualTo("/plain");
   }
@@ -161,6 +164,6 @@ final class UnitObservationTest {
     AgentUnit agent =
         new AgentUnit(host.machine, Path.of("lodestone"), host.machine.resolve(AgentUnit.SETTINGS));
 
-    assertThat(agent.needsObservation()).isEqualTo(needed);
+    assertThat(new AgentInstaller(agent).needsObservation()).isEqualTo(needed);
   }
 }
