@@ -20,7 +20,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.kept.KeptUnits;
 import io.lodestone.restore.machine.kept.LostFiles;
-import io.lodestone.restore.recover.Recovery;
+import io.lodestone.restore.state.StateDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -190,7 +190,7 @@ public final class FileKeeper {
   /** A recovery moves manifests away, and a set without them could not bring the machine back. */
   private boolean isRecovering() throws IOException {
     try {
-      return Recovery.isUnderWayOn(machine);
+      return StateDirectory.isChanging(machine);
     } catch (CorruptDataException | UnsupportedFormatException e) {
       LOG.atWarn()
           .addKeyValue("reason", FailureText.reason(e))

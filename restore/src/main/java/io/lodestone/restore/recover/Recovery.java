@@ -20,7 +20,6 @@ import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.rejoin.Rejoin;
-import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -279,11 +278,6 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
   /** Returns the machines on which no backup agent runs. */
   public List<String> hostsWithoutAgent() throws IOException, InterruptedException {
     return context.hostsWithoutAgent();
-  }
-
-  /** Returns whether a recovery or rejoin has stopped the machine's services, and has not ended. */
-  public static boolean isUnderWayOn(Machine machine) throws IOException {
-    return StateDirectory.isChanging(machine);
   }
 
   /**

@@ -19,6 +19,7 @@ import io.lodestone.restore.recover.SystemEnvironment;
 import io.lodestone.restore.rejoin.Rejoin;
 import io.lodestone.restore.repair.StartingEtcd;
 import io.lodestone.restore.repair.StartingMember;
+import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -128,7 +129,7 @@ final class InstalledMemberTest extends MemberContract {
         .isInstanceOf(LodestoneException.class);
 
     awaitQuorum();
-    assertThat(Recovery.isUnderWayOn(machines.get(0))).isFalse();
+    assertThat(StateDirectory.isChanging(machines.get(0))).isFalse();
   }
 
   @Test

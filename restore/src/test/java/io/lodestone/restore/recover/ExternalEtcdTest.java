@@ -21,6 +21,7 @@ import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.plan.Origin;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RecoveryListener.Step;
+import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -368,7 +369,7 @@ final class ExternalEtcdTest {
     awaitValue(value);
     assertThat(plane.machine.resolve(API_SERVER)).hasContent(apiServer(etcd.client));
     assertThat(plane.machine.resolve(STACKED)).doesNotExist();
-    assertThat(Recovery.isUnderWayOn(plane.machine)).isFalse();
+    assertThat(StateDirectory.isChanging(plane.machine)).isFalse();
   }
 
   private void awaitValue(String value) {

@@ -584,7 +584,7 @@ final class RecoveryTest {
     assertThatThrownBy(() -> run(fromBackup().reportingTo(before(Step.STOP, heals))))
         .hasMessageContaining(staysUp ? "still has a quorum" : "since the plan was made");
 
-    assertThat(Recovery.isUnderWayOn(machine)).isFalse();
+    assertThat(StateDirectory.isChanging(machine)).isFalse();
     assertThat(machine.resolve("/var/lib/etcd")).isDirectoryNotContaining("glob:**recover*");
     systemctl("start");
     awaitKeys("early", "late", "new");
@@ -931,13 +931,13 @@ final class RecoveryTest {
       assertThatThrownBy(() -> run(fromBackup().replacingRunningCluster()))
           .hasMessageContaining("process " + holder.pid());
       assertThat(Files.isSameFile(database, Path.of("/proc/" + holder.pid() + "/fd/0"))).isTrue();
-      assertThat(Recovery.isUnderWayOn(machine)).isTrue();
+      assertThat(StateDirectory.isChanging(machine)).isTrue();
     } finally {
       holder.destroyForcibly().waitFor();
     }
     run(fromBackup());
     awaitKeys("early");
-    assertThat(Recovery.isUnderWayOn(machine)).isFalse();
+    assertThat(StateDirectory.isChanging(machine)).isFalse();
   }
 
   private static RecoveryListener collecting(List<String> warnings) {
