@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
@@ -180,7 +181,7 @@ public final class Backlog implements AutoCloseable {
     WriterOpener opener =
         new WriterOpener(
             repository,
-            journal.get().lineage().clusterId(),
+            new ClusterId(journal.get().lineage().clusterId()),
             Optional.empty(),
             holder,
             writing,

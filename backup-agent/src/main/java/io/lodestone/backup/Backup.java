@@ -2,6 +2,7 @@ package io.lodestone.backup;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
 import io.lodestone.api.LeaseId;
@@ -536,7 +537,7 @@ public final class Backup implements Operation<Plan, BackupReport> {
     }
     BackupDestination destination = destination();
     try (EtcdConnection cluster = EtcdConnection.open(((ByAddress) access).cluster())) {
-      long unused = cluster.clusterId(); // A wrong address or login must create no repository.
+      ClusterId unused = cluster.clusterId(); // A wrong address or login must create no repository.
       try (Repository repository = destination.openForBackup(consent)) {
         return runOrAskWriter(cluster, repository);
       }

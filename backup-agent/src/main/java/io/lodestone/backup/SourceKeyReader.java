@@ -54,7 +54,7 @@ public final class SourceKeyReader implements SourceKeys {
           boolean wanted =
               status.getDbSizeInUse() > policy.maxBytes()
                   && !member.isKine()
-                  && member.clusterId() == lineage.clusterId();
+                  && member.clusterId().value() == lineage.clusterId();
           return wanted ? Optional.of(scan(member, revision)) : Optional.empty();
         }
       } catch (LodestoneException e) {

@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 record WriterOpener(
     Repository repository,
-    long clusterId,
+    ClusterId clusterId,
     Optional<ByteString> prefix,
     WriterIdentity holder,
     WriterSettings writing,
@@ -92,8 +93,8 @@ record WriterOpener(
 
   private RepositoryWriter openNewest(TakeoverTimeout timeout) throws IOException {
     return prefix.isEmpty()
-        ? repository.openWriter(clusterId, holder, timeout, writing)
-        : repository.openWriter(clusterId, prefix.get(), holder, timeout, writing);
+        ? repository.openWriter(clusterId.value(), holder, timeout, writing)
+        : repository.openWriter(clusterId.value(), prefix.get(), holder, timeout, writing);
   }
 
   private RepositoryWriter openAfter(BackupVerdict damaged, TakeoverTimeout timeout)

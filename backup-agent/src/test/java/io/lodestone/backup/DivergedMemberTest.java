@@ -67,7 +67,7 @@ final class DivergedMemberTest {
             .start();
     cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().toArray(String[]::new)));
     repository = Repository.openOrCreate(ObjectStores.open(address()));
-    lineage = new Lineage(cluster.clusterId(), 1);
+    lineage = new Lineage(cluster.clusterId().value(), 1);
     etcd.etcdctl("put", "price", RIGHT);
   }
 

@@ -182,7 +182,9 @@ final class ObjectLockTest {
 
         store.deniesFiles = false;
         repository.fileSets().add("host", new FileSet(Instant.now(), List.of()));
-        repository.successions().recordMove(ended.clusterId(), next.clusterId(), 1, Instant.now());
+        repository
+            .successions()
+            .recordMove(ended.clusterId().value(), next.clusterId().value(), 1, Instant.now());
         snapshot(next, repository).run();
         assertThat(deleteUnlockedVersions(owner)).isPositive();
 

@@ -54,7 +54,7 @@ final class OneShotComparisonTest {
             .start();
     cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().toArray(String[]::new)));
     repository = Repository.openOrCreate(ObjectStores.open("file:" + folder.resolve("repository")));
-    lineage = new Lineage(cluster.clusterId(), 1);
+    lineage = new Lineage(cluster.clusterId().value(), 1);
     put("large", "x".repeat(LARGE_BYTES));
     put("price", "older");
     put("price", "price-is-right");

@@ -64,7 +64,7 @@ final class SecuredMemberScanTest {
 
   private static void assertUnfinishedScanFails(EtcdConnection root, Repository repository)
       throws Exception {
-    Lineage lineage = new Lineage(root.clusterId(), 1);
+    Lineage lineage = new Lineage(root.clusterId().value(), 1);
     try (MemberGuard guard =
         new MemberGuard(
             root, repository, lineage, Optional.of(SCAN), Clock.systemUTC(), () -> {})) {

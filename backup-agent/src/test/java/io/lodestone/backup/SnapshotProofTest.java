@@ -44,7 +44,7 @@ final class SnapshotProofTest {
         EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().get(0)));
         Repository repository =
             Repository.openOrCreate(ObjectStores.open("file:" + folder.resolve("repository")))) {
-      Lineage lineage = new Lineage(cluster.clusterId(), 1);
+      Lineage lineage = new Lineage(cluster.clusterId().value(), 1);
       write(cluster, 20);
       backup(cluster, repository).snapshot().run();
       write(cluster, 30);
@@ -86,7 +86,7 @@ final class SnapshotProofTest {
     write(cluster, 2);
     try (RepositoryWriter writer =
         repository.openWriter(
-            cluster.clusterId(),
+            cluster.clusterId().value(),
             WriterIdentity.here("faulty"),
             TakeoverTimeout.FORCED,
             WriterSettings.DEFAULT)) {

@@ -34,7 +34,7 @@ final class SourceHashRecorderTest {
       SourceHashRecorder recorder =
           new SourceHashRecorder(connection, repository, Clock.systemUTC(), Long.MAX_VALUE);
 
-      assertThat(recorder.attest(new Lineage(connection.clusterId(), 1), 2)).isEmpty();
+      assertThat(recorder.attest(new Lineage(connection.clusterId().value(), 1), 2)).isEmpty();
     }
   }
 }

@@ -49,7 +49,7 @@ final class UnfinishedScanTest {
     etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).members(3).start();
     cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().get(0)));
     repository = Repository.openOrCreate(ObjectStores.open("file:" + folder.resolve("repository")));
-    lineage = new Lineage(cluster.clusterId(), 1);
+    lineage = new Lineage(cluster.clusterId().value(), 1);
     etcd.etcdctl("put", "key", "1");
     backUp(SCAN);
   }

@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
@@ -132,7 +133,7 @@ public final class Replica {
    */
   private Identity identity(ReplicaDirectory directory, EtcdConnection source) throws IOException {
     try {
-      return directory.identity(source.clusterId());
+      return directory.identity(source.clusterId().value());
     } catch (LodestoneException e) {
       Optional<Identity> known = directory.identity();
       boolean served = options.mode() == ReplicaMode.WATCH && directory.newest().isPresent();
@@ -142,7 +143,7 @@ public final class Replica {
       LOG.atWarn()
           .addKeyValue("reason", e.getMessage())
           .log("the source cannot be reached; serving what was copied before");
-      source.expectCluster(known.get().clusterId());
+      source.expectCluster(new ClusterId(known.get().clusterId()));
       return known.get();
     }
   }
@@ -222,7 +223,7 @@ public final class Replica {
       LearnerMembership membership =
           new LearnerMembership(connection, directory, client, config.advertisePeerUrls());
       PeerIdentity self = membership.join();
-      Identity identity = new Identity(self.clusterId(), self.memberId());
+      Identity identity = new Identity(self.clusterId().value(), self.memberId());
       PeerInbox inbox = new PeerInbox();
       try (ServedEngine serving =
               new ServedEngine(setup(identity, connection, guard), source, startup, listener);

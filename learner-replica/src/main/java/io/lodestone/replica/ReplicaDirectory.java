@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.mvcc.rocks.DirectoryLock;
@@ -190,21 +191,22 @@ final class ReplicaDirectory implements AutoCloseable {
   }
 
   /** Fails with a hint if the directory holds a copy of another cluster. */
-  static void requireCluster(Path root, long clusterId) throws IOException {
+  static void requireCluster(Path root, ClusterId cluster) throws IOException {
     Optional<Stored> stored = new MembersFile(learnerFile(root)).read();
-    if (stored.isPresent() && stored.get().clusterId() != clusterId) {
-      throw otherCluster(root, stored.get().clusterId(), clusterId);
+    if (stored.isPresent() && stored.get().clusterId() != cluster.value()) {
+      throw otherCluster(root, stored.get().clusterId(), cluster.value());
     }
   }
 
   /** Stores the replica as a member. When this returns, that is on disk. */
-  void rememberMember(long clusterId, Member self) throws IOException {
-    new MembersFile(learnerFile(root)).write(new Stored(clusterId, self.getID(), List.of(self)));
+  void rememberMember(ClusterId cluster, Member self) throws IOException {
+    new MembersFile(learnerFile(root))
+        .write(new Stored(cluster.value(), self.getID(), List.of(self)));
   }
 
   /** Stores that the replica is no member any more. When this returns, that is on disk. */
-  static void removeMember(Path root, long clusterId) throws IOException {
-    new MembersFile(learnerFile(root)).write(new Stored(clusterId, 0, List.of()));
+  static void removeMember(Path root, ClusterId cluster) throws IOException {
+    new MembersFile(learnerFile(root)).write(new Stored(cluster.value(), 0, List.of()));
   }
 
   private static Path learnerFile(Path root) {

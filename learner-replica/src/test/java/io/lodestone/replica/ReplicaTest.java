@@ -278,7 +278,7 @@ final class ReplicaTest {
       assertThat(get(replica.client(), "k").getKvs(0).getValue().toStringUtf8()).isEqualTo("v");
       StatusResponse status = replica.client().status(replica.client().endpoints().get(0));
       assertThat(status.getIsLearner()).isTrue();
-      assertThat(status.getHeader().getClusterId()).isEqualTo(source.clusterId());
+      assertThat(status.getHeader().getClusterId()).isEqualTo(source.clusterId().value());
       assertThat(status.getLeader()).isNotZero();
     }
   }

@@ -1,12 +1,13 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.FirstRaftIndex;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * Says where the initial data of a destination are written before it is started, and in which form:
@@ -18,7 +19,7 @@ public interface DestinationSeed {
   List<Path> targets();
 
   /** The id that the new cluster will have, if it is known in advance. */
-  OptionalLong clusterId();
+  Optional<ClusterId> clusterId();
 
   /** How many members the new cluster will have. */
   int members();

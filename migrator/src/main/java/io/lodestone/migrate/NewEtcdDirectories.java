@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.FirstRaftIndex;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
@@ -11,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -43,8 +44,8 @@ public record NewEtcdDirectories(
   }
 
   @Override
-  public OptionalLong clusterId() {
-    return OptionalLong.of(cluster.clusterId());
+  public Optional<ClusterId> clusterId() {
+    return Optional.of(cluster.clusterId());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -7,7 +8,7 @@ import io.lodestone.server.DataDirectorySink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The new data directory of a Lodestone store, the destination of a migration. Immutable. */
@@ -20,8 +21,8 @@ record NewStoreDirectory(Path directory) implements DestinationSeed {
 
   /** Empty, since the store chooses its cluster id when it first starts. */
   @Override
-  public OptionalLong clusterId() {
-    return OptionalLong.empty();
+  public Optional<ClusterId> clusterId() {
+    return Optional.empty();
   }
 
   @Override

@@ -269,7 +269,7 @@ final class CopyTest {
   void continuesFromCheckpointWithoutDestinationPrefix() throws Exception {
     Move.put(source, "a/1", "changed");
     Move.put(destination, "b/1", "one");
-    String id = HexFormat.of().toHexDigits(source.clusterId());
+    String id = HexFormat.of().toHexDigits(source.clusterId().value());
     Move.put(
         destination,
         "lodestone/copy/" + id + "/a/",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.HarmNotAcceptedException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
@@ -79,7 +80,7 @@ final class MemberReplacementTest {
                 Stream.concat(source.endpoints().stream(), joining.endpoints().stream()).toList());
         EtcdConnection fresh = Move.connect(joining.endpoints());
         Acknowledged writer = Acknowledged.start(all)) {
-      long clusterId = old.clusterId();
+      ClusterId clusterId = old.clusterId();
       Migration migration = migration(source, joining).cutoverWhenSteady().build();
       assertThat(migration.plan())
           .filteredOn(check -> check.verdict() != PreflightCheck.Verdict.FINE)

@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import com.google.common.base.Preconditions;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Harm;
 import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
@@ -693,13 +694,13 @@ public final class BackupRepository extends RestoreSource {
     }
 
     @Override
-    public void recordSuccession(long clusterId, long bump, Consumer<String> warnings) {
+    public void recordSuccession(ClusterId clusterId, long bump, Consumer<String> warnings) {
       if (recording && (bump > 0 || isEarlier(repository, point))) {
         Successions.NewCluster cluster =
             new Successions.NewCluster(
                 Succession.Cause.RESTORE,
                 point.lineage(),
-                clusterId,
+                clusterId.value(),
                 point.revision() + bump,
                 OptionalLong.of(point.revision()),
                 0);

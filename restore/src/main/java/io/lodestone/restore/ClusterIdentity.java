@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
 import io.lodestone.api.etcdserverpb.Member;
@@ -55,7 +56,7 @@ final class ClusterIdentity {
   }
 
   /** Returns the cluster's id, once the sink is committed. */
-  long clusterId() {
+  ClusterId clusterId() {
     return cluster.clusterId();
   }
 
@@ -132,14 +133,14 @@ final class ClusterIdentity {
     Set<Long> members =
         cluster.membersById().stream().map(Member::getID).collect(Collectors.toSet());
     if (target.ids() != DataDirectories.Ids.NEW_UNLESS_TOKEN_REPEATS
-        || (cluster.clusterId() != sourceCluster && !members.equals(sourceMembers))) {
+        || (cluster.clusterId().value() != sourceCluster && !members.equals(sourceMembers))) {
       return Optional.empty();
     }
     return Optional.of(
         new Harm(
             Harm.Kind.OLD_MEMBERS,
             "this token repeats the id of the old cluster, "
-                + Long.toHexString(cluster.clusterId())
+                + cluster.clusterId()
                 + ", so an old member, or one that is restored with other data, could join"
                 + " the new cluster and give different answers",
             "leave out the token, or choose another"));

@@ -3,6 +3,7 @@ package io.lodestone.restore;
 import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
@@ -244,7 +245,7 @@ public final class FullRestore {
       boolean lacksV2Keys = source.history().filter(this::hadV2Keys).isPresent();
       source.recordRestore();
       start.ifPresent(source::recordStart);
-      OptionalLong clusterId = identity.stream().mapToLong(ClusterIdentity::clusterId).findAny();
+      Optional<ClusterId> clusterId = identity.map(ClusterIdentity::clusterId);
       clusterId.ifPresent(
           id -> {
             round.ifPresent(one -> source.recordStart(one.toRecord(id, Instant.now())));

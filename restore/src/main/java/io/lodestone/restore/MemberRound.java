@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.RecoveryTarget;
@@ -52,8 +53,8 @@ record MemberRound(
   }
 
   /** Fails if a member of this cluster could not join the peers. */
-  void requireSameCluster(long clusterId) {
-    Optional<String> id = Optional.of(Long.toHexString(clusterId));
+  void requireSameCluster(ClusterId clusterId) {
+    Optional<String> id = Optional.of(clusterId.toString());
     if (!peers.isEmpty() && peers.stream().noneMatch(peer -> peer.cluster().equals(id))) {
       throw new LodestoneException(
           member(target) + " would start with other data than " + names(peers),
@@ -62,12 +63,12 @@ record MemberRound(
     }
   }
 
-  ClusterStart toRecord(long clusterId, Instant now) {
+  ClusterStart toRecord(ClusterId clusterId, Instant now) {
     return new ClusterStart(
         lineage,
         revision,
         startRevision,
-        Optional.of(Long.toHexString(clusterId)),
+        Optional.of(clusterId.toString()),
         List.of(member(target)),
         Optional.of(
             new ClusterStart.Round(
@@ -79,7 +80,7 @@ record MemberRound(
   }
 
   private static String spec(DataDirectories target) {
-    return Long.toHexString(target.cluster().clusterId());
+    return target.cluster().clusterId().toString();
   }
 
   private static String member(DataDirectories target) {

@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import com.google.common.io.Closer;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.Harm;
 import io.lodestone.repository.ClusterStart;
@@ -77,7 +78,7 @@ final class OpenedSource implements RevisionStream {
 
     default void recordRestore() {}
 
-    default void recordSuccession(long clusterId, long bump, Consumer<String> warnings) {}
+    default void recordSuccession(ClusterId clusterId, long bump, Consumer<String> warnings) {}
 
     default void recordStart(ClusterStart start, Consumer<String> warnings) {}
 
@@ -148,7 +149,7 @@ final class OpenedSource implements RevisionStream {
   }
 
   /** Records in a repository that this cluster takes over, if it is ever backed up. */
-  void recordSuccession(long clusterId, long bump) {
+  void recordSuccession(ClusterId clusterId, long bump) {
     owner.recordSuccession(clusterId, bump, listener::warning);
   }
 

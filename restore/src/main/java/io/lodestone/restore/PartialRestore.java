@@ -2,6 +2,7 @@ package io.lodestone.restore;
 
 import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.KeyRange;
 import io.lodestone.client.ClientOptions;
@@ -79,7 +80,8 @@ public final class PartialRestore {
     return resources -> {
       EtcdConnection connection = EtcdConnection.open(options);
       resources.<Closeable>register(connection::close);
-      long unused = connection.clusterId(); // fails before the source is read, if nobody answers
+      ClusterId unused =
+          connection.clusterId(); // fails before the source is read, if nobody answers
       return connection;
     };
   }

@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
-import java.util.OptionalLong;
+import io.lodestone.api.ClusterId;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,11 +18,11 @@ public record RestoreResult(
     TransferReport transfer,
     long bumpRevisions,
     long leftOutRevisions,
-    OptionalLong clusterId,
+    Optional<ClusterId> clusterId,
     boolean lacksV2Keys) {
   /** A result without a cluster id. */
   public RestoreResult(TransferReport transfer, long bumpRevisions, long leftOutRevisions) {
-    this(transfer, bumpRevisions, leftOutRevisions, OptionalLong.empty(), false);
+    this(transfer, bumpRevisions, leftOutRevisions, Optional.empty(), false);
   }
 
   /** Returns the revision at which the new cluster starts. */

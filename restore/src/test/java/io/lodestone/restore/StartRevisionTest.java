@@ -3,6 +3,7 @@ package io.lodestone.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.Lineage;
@@ -45,7 +46,7 @@ final class StartRevisionTest {
                 now,
                 warnings::add)
             .choose();
-    starts.add(round.toRecord(round.number(), now));
+    starts.add(round.toRecord(new ClusterId(round.number()), now));
     return round;
   }
 

@@ -323,7 +323,7 @@ final class OddKeysTest {
           .until(() -> read(log).contains("listening on 127.0.0.1:"));
       String address = read(log).lines().findFirst().orElseThrow().replace("listening on ", "");
       try (EtcdConnection through = EtcdConnection.open(ClientOptions.of(address))) {
-        assertThat(through.clusterId()).as("through process " + gateway.pid()).isNotZero();
+        assertThat(through.clusterId().value()).as("through process " + gateway.pid()).isNotZero();
       }
     }
   }

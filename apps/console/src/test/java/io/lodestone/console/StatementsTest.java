@@ -144,7 +144,7 @@ final class StatementsTest {
     String shown = form.put("clusterId", "1234");
     HttpResponse<String> answer = api.post("/api/v1" + action, form);
 
-    assertThat(shown).isEqualTo(Long.toHexString(etcd.connection().clusterId()));
+    assertThat(shown).isEqualTo(etcd.connection().clusterId().toString());
     assertThat(answer.statusCode()).isEqualTo(409);
     assertThat(answer.body()).contains("the page showed cluster 1234");
     assertThat(etcd.get("/first")).isPresent();

@@ -2,6 +2,7 @@ package io.lodestone.backup.daemon;
 
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.Member;
@@ -53,19 +54,19 @@ final class EndpointResolver {
 
   /** The member list as one endpoint reports it. */
   private record Answer(
-      Endpoint endpoint, long clusterId, String memberId, List<MemberList.Entry> members) {
+      Endpoint endpoint, ClusterId clusterId, String memberId, List<MemberList.Entry> members) {
     boolean lists(String id) {
       return members.stream().anyMatch(member -> member.id().equals(id));
     }
 
     /** A founder that restarts empty has the old cluster id, but lists only itself. */
     boolean agreesWith(Answer other) {
-      return clusterId == other.clusterId
+      return clusterId.equals(other.clusterId)
           && (members.equals(other.members) || (lists(other.memberId) && other.lists(memberId)));
     }
   }
 
-  private record Known(long clusterId, List<MemberList.Entry> members) {}
+  private record Known(ClusterId clusterId, List<MemberList.Entry> members) {}
 
   private final ClusterSettings plan;
   private final List<Endpoint> configured;
@@ -160,7 +161,7 @@ final class EndpointResolver {
     boolean replaced =
         listsFormerMember(present, answering)
             || history.stream()
-                .filter(known -> known.clusterId() == present.clusterId())
+                .filter(known -> known.clusterId().equals(present.clusterId()))
                 .flatMap(known -> known.members().stream())
                 .anyMatch(member -> !member.learner() && !present.lists(member.id()));
     List<Endpoint> silent = new ArrayList<>();
@@ -206,7 +207,8 @@ final class EndpointResolver {
             .filter(asked::add)
             .flatMap(url -> ask(url).stream())
             .filter(
-                one -> one.clusterId() == known.clusterId() && one.memberId().equals(member.id()))
+                one ->
+                    one.clusterId().equals(known.clusterId()) && one.memberId().equals(member.id()))
             .forEach(answers::add);
       }
       if (!answers.isEmpty()) {
@@ -239,7 +241,7 @@ final class EndpointResolver {
       return Optional.of(
           new Answer(
               endpoint,
-              list.getHeader().getClusterId(),
+              ClusterId.of(list.getHeader()),
               Long.toHexString(list.getHeader().getMemberId()),
               entries(list.getMembersList())));
     } catch (LodestoneException e) {
@@ -278,7 +280,8 @@ final class EndpointResolver {
               .source(timeline)
               .notes()
               .newest(MemberList.SERIES, MemberList.class, RECORDED_LISTS)
-              .forEach(list -> lists.add(new Known(lineage.clusterId(), list.members())));
+              .forEach(
+                  list -> lists.add(new Known(new ClusterId(lineage.clusterId()), list.members())));
         }
       }
       return lists;

@@ -125,7 +125,7 @@ final class MoveWatcher implements AutoCloseable {
               && other.revision() > last
               && tryRecord(source, other, last);
         }
-        case GONE -> !CorruptAlarm.isInStatus(other) && hasBackup(other.clusterId());
+        case GONE -> !CorruptAlarm.isInStatus(other) && hasBackup(other.clusterId().value());
       };
     } catch (IOException | LodestoneException e) {
       if (state == SourceState.FENCED) {

@@ -1,5 +1,6 @@
 package io.lodestone.backup.files;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
@@ -30,7 +31,7 @@ public final class InstallationRecorder {
   /** Each question may need a login, which is a write for etcd. */
   private static final Duration ASK_INTERVAL = Duration.ofMinutes(10);
 
-  private record Answer(Instant at, String clusterId, List<String> peerUrls) {}
+  private record Answer(Instant at, ClusterId clusterId, List<String> peerUrls) {}
 
   private final Machine machine;
   private final ClientOptions source;
@@ -55,7 +56,7 @@ public final class InstallationRecorder {
           new InstallationFinder(machine)
               .all().stream().filter(member -> member.installation().member().wanted()).toList();
       for (MemberDescription member : ofCluster(running)) {
-        InstallationRecords.save(machine, member, ask().clusterId());
+        InstallationRecords.save(machine, member, ask().clusterId().toString());
       }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       LOG.atWarn()
@@ -85,7 +86,7 @@ public final class InstallationRecorder {
             cluster.memberList().stream()
                 .flatMap(member -> member.getPeerURLsList().stream())
                 .toList();
-        last = Optional.of(new Answer(now, Long.toHexString(cluster.clusterId()), peerUrls));
+        last = Optional.of(new Answer(now, cluster.clusterId(), peerUrls));
       }
     }
     return last.orElseThrow();

@@ -409,7 +409,7 @@ public final class BackupSetup {
     requireSame(
         "endpoint", cluster.endpoints().stream().anyMatch(settings.source().endpoints()::contains));
     try (EtcdConnection connection = EtcdConnection.open(cluster)) {
-      requireSame("cluster", connection.clusterId() == earlier.lineage().clusterId());
+      requireSame("cluster", connection.clusterId().value() == earlier.lineage().clusterId());
     }
   }
 

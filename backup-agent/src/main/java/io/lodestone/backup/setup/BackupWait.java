@@ -65,7 +65,11 @@ enum BackupWait {
           EtcdConnection entered = forward ? destination : source;
           repository
               .successions()
-              .recordMove(left.clusterId(), entered.clusterId(), left.revision(), Instant.now());
+              .recordMove(
+                  left.clusterId().value(),
+                  entered.clusterId().value(),
+                  left.revision(),
+                  Instant.now());
         }
       } catch (UnavailableException e) {
         // A side was never started, or is lost. Without a record, the order follows from the

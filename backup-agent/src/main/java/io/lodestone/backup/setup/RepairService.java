@@ -1,5 +1,6 @@
 package io.lodestone.backup.setup;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -47,9 +48,9 @@ final class RepairService {
     if (cluster.endpoints().containsAll(member.endpoints())) {
       return;
     }
-    Optional<String> own =
+    Optional<ClusterId> own =
         clusterId(cluster.withEndpoints(member.endpoints()).withTls(member.tls()));
-    Optional<String> backedUp = clusterId(cluster);
+    Optional<ClusterId> backedUp = clusterId(cluster);
     if (own.isPresent() && backedUp.isPresent() && !own.equals(backedUp)) {
       throw new InvalidConfigException(
           name
@@ -61,9 +62,9 @@ final class RepairService {
     }
   }
 
-  private static Optional<String> clusterId(ClientOptions options) {
+  private static Optional<ClusterId> clusterId(ClientOptions options) {
     try (EtcdConnection connection = EtcdConnection.open(options)) {
-      return Optional.of(Long.toHexString(connection.clusterId()));
+      return Optional.of(connection.clusterId());
     } catch (LodestoneException e) {
       return Optional.empty(); // A repair compares the clusters again before it changes anything.
     }

@@ -1,6 +1,7 @@
 package io.lodestone.backup.status;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterValues;
@@ -49,7 +50,7 @@ public final class SavedBackups implements AutoCloseable {
       return reclaim;
     }
     try (EtcdConnection running = EtcdConnection.open(cluster)) {
-      long id = running.clusterId();
+      ClusterId id = running.clusterId();
       try {
         Map<String, String> variables =
             AgentVariables.beside(file.get(), location.environment()).applyToProcess();
@@ -74,9 +75,9 @@ public final class SavedBackups implements AutoCloseable {
   }
 
   private static boolean hasOtherId(
-      AgentSettings.Cluster saved, Map<String, String> variables, long id) {
+      AgentSettings.Cluster saved, Map<String, String> variables, ClusterId id) {
     try (EtcdConnection connection = EtcdConnection.open(ClusterValues.source(saved, variables))) {
-      return connection.clusterId() != id;
+      return !connection.clusterId().equals(id);
     } catch (LodestoneException e) {
       LOG.atDebug().setCause(e).log("a saved cluster does not answer, so its repository decides");
       return false;

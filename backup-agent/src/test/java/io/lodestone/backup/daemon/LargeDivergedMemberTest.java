@@ -42,7 +42,7 @@ final class LargeDivergedMemberTest {
         EtcdConnection cluster =
             EtcdConnection.open(ClientOptions.of(etcd.endpoints().toArray(String[]::new)));
         Repository repository = Repository.openOrCreate(ObjectStores.open(address()))) {
-      Lineage lineage = new Lineage(cluster.clusterId(), 1);
+      Lineage lineage = new Lineage(cluster.clusterId().value(), 1);
       fillBeyondHashLimit(cluster);
       etcd.etcdctl("put", "price", "price-is-right");
       DatabaseEdits.replace(etcd, 0, "is-right", "is-wrong");

@@ -85,7 +85,7 @@ final class DeletionHistoryTest {
   }
 
   private Lineage lineage() {
-    return new Lineage(cluster.clusterId(), 1);
+    return new Lineage(cluster.clusterId().value(), 1);
   }
 
   private void fill(String prefix, int count, long lease) {

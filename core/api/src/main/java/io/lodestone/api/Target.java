@@ -7,10 +7,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public sealed interface Target {
   /** A running cluster. An address does not identify one, since another can take it over. */
-  record Cluster(long id) implements Target {
+  record Cluster(ClusterId id) implements Target {
     @Override
     public String toString() {
-      return "cluster " + Long.toHexString(id);
+      return "cluster " + id;
     }
   }
 

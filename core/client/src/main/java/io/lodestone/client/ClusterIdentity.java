@@ -1,5 +1,6 @@
 package io.lodestone.client;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
@@ -22,19 +23,19 @@ public final class ClusterIdentity {
   /** Notes that the server is kine, whose responses have no id. */
   void recognizeKine(long madeUpId) {
     kine = true;
-    expect(madeUpId);
+    expect(new ClusterId(madeUpId));
   }
 
-  /** The cluster's id, 0 before the first response. */
-  long clusterId() {
-    return clusterId.get();
+  /** The cluster's id; unknown before the first response. */
+  ClusterId clusterId() {
+    return new ClusterId(clusterId.get());
   }
 
   /**
    * Accepts only responses of this cluster from now on, unless another one has responded before.
    */
-  void expect(long expected) {
-    clusterId.compareAndSet(0, expected);
+  void expect(ClusterId expected) {
+    clusterId.compareAndSet(0, expected.value());
   }
 
   /** Checks a header; an empty one passes. */
@@ -46,9 +47,9 @@ public final class ClusterIdentity {
     throw new LodestoneException(
         endpoint
             + " belongs to cluster "
-            + Long.toHexString(seen)
+            + ClusterId.of(header)
             + ", not to cluster "
-            + Long.toHexString(clusterId.get()),
+            + clusterId(),
         "list only members of one cluster; if the cluster was restored, start from a new base");
   }
 }

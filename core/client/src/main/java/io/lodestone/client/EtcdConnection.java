@@ -9,6 +9,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
@@ -604,8 +605,8 @@ public final class EtcdConnection implements AutoCloseable {
     return sendOnce(member, method, request, channels.get(member));
   }
 
-  public long clusterId() {
-    if (identity.clusterId() == 0
+  public ClusterId clusterId() {
+    if (!identity.clusterId().known()
         && Kine.isSenderOf(
             read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()))) {
       identity.recognizeKine(Kine.clusterId(range(Kine.SYSTEM_NAMESPACE)));
@@ -632,7 +633,7 @@ public final class EtcdConnection implements AutoCloseable {
 
   /** Whether the server is kine, which {@code KineSource} reads. Asks if that is not known yet. */
   public boolean isKine() {
-    return clusterId() != 0 && identity.isKine();
+    return clusterId().known() && identity.isKine();
   }
 
   /** The range of all keys that the server can be asked for. */
@@ -644,7 +645,7 @@ public final class EtcdConnection implements AutoCloseable {
    * Accepts only responses of this cluster from now on. Needed if the cluster cannot be reached
    * yet.
    */
-  public void expectCluster(long clusterId) {
+  public void expectCluster(ClusterId clusterId) {
     identity.expect(clusterId);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
@@ -96,7 +97,7 @@ final class SharedAddressTest {
 
   @Test
   void takesBaseOnlyFromItsOrigin(@TempDir Path folder) {
-    StreamOrigin origin = new StreamOrigin(direct.clusterId(), id(1), "3.5");
+    StreamOrigin origin = new StreamOrigin(direct.clusterId().value(), id(1), "3.5");
     try (EtcdConnection any = direct.alone(shared)) {
       SnapshotDownload download =
           new SnapshotDownload(any, shared, origin, SnapshotProgress.SILENT, Clock.systemUTC());
@@ -117,7 +118,7 @@ final class SharedAddressTest {
   @Test
   void rejectsExpectedMemberIdInOtherCluster() {
     try (EtcdConnection member = direct.alone(shared)) {
-      member.expectCluster(direct.clusterId() + 1);
+      member.expectCluster(new ClusterId(direct.clusterId().value() + 1));
       member.expectMember(shared, id(0));
       assertThatThrownBy(() -> member.defragment(shared))
           .hasMessageContaining("belongs to cluster");

@@ -67,12 +67,12 @@ public final class ClusterComparison {
    */
   public static ClusterComparison ofReplica(
       EtcdConnection source, EtcdConnection replica, Path workDirectory) {
-    if (source.clusterId() != replica.clusterId()) {
+    if (!source.clusterId().equals(replica.clusterId())) {
       throw new LodestoneException(
               "the replica belongs to cluster "
-                  + Long.toHexString(replica.clusterId())
+                  + replica.clusterId()
                   + ", but the endpoints belong to cluster "
-                  + Long.toHexString(source.clusterId()),
+                  + source.clusterId(),
               "compare the replica with its own source")
           .remediedBy(ComparisonRemedy.NAME_OWN_SOURCE);
     }

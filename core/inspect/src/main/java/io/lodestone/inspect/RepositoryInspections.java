@@ -1,5 +1,6 @@
 package io.lodestone.inspect;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -58,8 +59,7 @@ public record RepositoryInspections(
       addBackup(findings, opened, lineage);
     }
     if (newest.isEmpty()) {
-      String cluster =
-          clusterId(connection).map(id -> "cluster " + Long.toHexString(id)).orElse("cluster");
+      String cluster = clusterId(connection).map(id -> "cluster " + id).orElse("cluster");
       findings.add(
           wanted.get(0),
           new InspectionFinding(
@@ -94,10 +94,11 @@ public record RepositoryInspections(
    */
   private static List<Lineage> newestLineages(Repository opened, EtcdConnection connection)
       throws IOException {
-    Optional<Long> cluster = clusterId(connection);
+    Optional<ClusterId> cluster = clusterId(connection);
     if (cluster.isPresent()) {
       ConfiguredCluster running = ConfiguredCluster.here(Optional.empty(), connection.endpoints());
-      return opened.newestOwnedBy(cluster.get(), running, connection::range).stream().toList();
+      return opened.newestOwnedBy(cluster.get().value(), running, connection::range).stream()
+          .toList();
     }
     Map<Long, Lineage> newest = new TreeMap<>();
     for (Lineage lineage : opened.lineages()) {
@@ -107,10 +108,10 @@ public record RepositoryInspections(
   }
 
   /** Every response has the cluster id, also from a member without a leader. */
-  private static Optional<Long> clusterId(EtcdConnection connection) {
+  private static Optional<ClusterId> clusterId(EtcdConnection connection) {
     for (Endpoint member : connection.endpoints()) {
       try {
-        return Optional.of(connection.status(member).getHeader().getClusterId());
+        return Optional.of(ClusterId.of(connection.status(member).getHeader()));
       } catch (StoreException e) {
         return Optional.of(connection.clusterId());
       } catch (UnavailableException e) {

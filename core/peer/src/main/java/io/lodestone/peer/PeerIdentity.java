@@ -1,5 +1,6 @@
 package io.lodestone.peer;
 
+import io.lodestone.api.ClusterId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.Map;
  *
  * @param peerUrls the URLs at which other members reach this one
  */
-public record PeerIdentity(long clusterId, long memberId, List<String> peerUrls) {
+public record PeerIdentity(ClusterId clusterId, long memberId, List<String> peerUrls) {
   static final String CLUSTER_ID = "X-Etcd-Cluster-ID";
   static final String SERVER_VERSION = "X-Server-Version";
 
@@ -28,7 +29,7 @@ public record PeerIdentity(long clusterId, long memberId, List<String> peerUrls)
     headers.put("X-Server-From", Long.toHexString(memberId));
     headers.put(SERVER_VERSION, VERSION);
     headers.put("X-Min-Cluster-Version", "3.0.0");
-    headers.put(CLUSTER_ID, Long.toHexString(clusterId));
+    headers.put(CLUSTER_ID, clusterId.toString());
     headers.put("X-PeerURLs", String.join(",", peerUrls));
     return headers;
   }

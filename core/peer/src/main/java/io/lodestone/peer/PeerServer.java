@@ -311,7 +311,7 @@ final class PeerServer implements AutoCloseable {
   }
 
   private String nameCluster(HttpExchange exchange) {
-    String cluster = Long.toHexString(self.clusterId());
+    String cluster = self.clusterId().toString();
     exchange.getResponseHeaders().set(PeerIdentity.CLUSTER_ID, cluster);
     return cluster;
   }

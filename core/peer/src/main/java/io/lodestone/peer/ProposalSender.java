@@ -2,6 +2,7 @@ package io.lodestone.peer;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
@@ -29,7 +30,7 @@ public final class ProposalSender {
    *
    * @param peerUrl begins with http or https
    */
-  public record Target(long clusterId, long memberId, String peerUrl) {}
+  public record Target(ClusterId clusterId, long memberId, String peerUrl) {}
 
   /**
    * @param timeout limits connecting, and again waiting for the response

@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.repository.format.Sha256;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -43,12 +44,12 @@ public record Lineage(long clusterId, int timeline) implements Comparable<Lineag
    * The number that a cluster's history has in names: the cluster's id, or for the keys below a
    * prefix the first 64 bits of a hash of both.
    */
-  public static long history(long clusterId, Optional<ByteString> prefix) {
+  public static long history(ClusterId cluster, Optional<ByteString> prefix) {
     if (prefix.isEmpty()) {
-      return clusterId;
+      return cluster.value();
     }
     ByteString both =
-        ByteString.copyFromUtf8(String.format(Locale.ROOT, "%016x/", clusterId))
+        ByteString.copyFromUtf8(String.format(Locale.ROOT, "%016x/", cluster.value()))
             .concat(prefix.get());
     return Long.parseUnsignedLong(Sha256.of(both).hex().substring(0, 16), 16);
   }

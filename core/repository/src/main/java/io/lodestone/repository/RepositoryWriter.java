@@ -2,6 +2,7 @@ package io.lodestone.repository;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
@@ -270,11 +271,11 @@ public final class RepositoryWriter implements RevisionSink {
   }
 
   private void requireOwnCluster(BaseStart start) {
-    long cluster = start.origin().clusterId();
-    if (cluster != 0 && Lineage.history(cluster, start.prefix()) != lineage.clusterId()) {
+    ClusterId cluster = new ClusterId(start.origin().clusterId());
+    if (cluster.known() && Lineage.history(cluster, start.prefix()) != lineage.clusterId()) {
       throw new LodestoneException(
           String.format(
-              Locale.ROOT, "the base comes from cluster %x, but is for %s", cluster, lineage),
+              Locale.ROOT, "the base comes from cluster %s, but is for %s", cluster, lineage),
           "open a writer for that cluster: each cluster has its own lineages");
     }
   }

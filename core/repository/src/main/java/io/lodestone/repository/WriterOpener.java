@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.UnauthenticatedException;
@@ -47,7 +48,7 @@ final class WriterOpener {
       throws IOException {
     storage.requireKeys();
     storage.root().announce(RepositoryRoot.PART_VERSION);
-    long history = Lineage.history(clusterId, Optional.of(prefix));
+    long history = Lineage.history(new ClusterId(clusterId), Optional.of(prefix));
     return openWriter(history, holder, timeout, settings);
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.migrate.cluster;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import java.util.Map;
@@ -11,10 +12,10 @@ import java.util.Set;
  */
 public interface Cluster {
   /** The cluster's id. Needs no request once a member has answered. */
-  long id();
+  ClusterId id();
 
   /** Accepts only answers of this cluster from now on. Makes no request. */
-  void expectId(long id);
+  void expectId(ClusterId id);
 
   /** Whether this is kine, which has neither alarms nor leases that a client renews. */
   boolean isKine();

@@ -72,7 +72,7 @@ public record LiveSideProbe(Cluster source, Cluster destination, FenceKind fence
     }
     Seen fresh = Seen.of(destination);
     String evidence = "the source " + old + ", and the destination " + fresh;
-    if (destination.id() == source.id()) {
+    if (destination.id().equals(source.id())) {
       return new Result(LiveSide.Finding.UNKNOWN, "both lists of endpoints lead to one cluster");
     }
     if (isOpen(old) && !fresh.fenced() && fresh.revision() <= source.revision()) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import io.grpc.StatusRuntimeException;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
@@ -56,12 +57,12 @@ public final class RemoteCluster implements Cluster {
   }
 
   @Override
-  public long id() {
+  public ClusterId id() {
     return connection.clusterId();
   }
 
   @Override
-  public void expectId(long id) {
+  public void expectId(ClusterId id) {
     connection.expectCluster(id);
   }
 

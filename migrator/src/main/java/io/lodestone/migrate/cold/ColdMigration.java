@@ -1,5 +1,6 @@
 package io.lodestone.migrate.cold;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.Harm;
@@ -259,11 +260,11 @@ public final class ColdMigration {
    *
    * @param destinationId the cluster that the earlier run found empty, and may have written to
    */
-  public void adopt(String name, long destinationId) throws IOException {
+  public void adopt(String name, ClusterId destinationId) throws IOException {
     try (Lock lock = directory.lock();
         Journal journal = lock.journal()) {
       begin(journal, name);
-      journal.record(Event.FORGING, Map.of("destination", Long.toHexString(destinationId)));
+      journal.record(Event.FORGING, Map.of("destination", destinationId.toString()));
     }
   }
 

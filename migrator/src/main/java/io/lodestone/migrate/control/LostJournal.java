@@ -156,7 +156,7 @@ record LostJournal(
       LiveSide.Finding finding, OptionalLong equalAt, boolean sourceIsFenced) {
     Instant now = scheduler.now();
     List<JournalEntry> entries = new ArrayList<>();
-    entries.add(Journal.beginning(now, Long.toHexString(backend.source().id())));
+    entries.add(Journal.beginning(now, backend.source().id().toString()));
     entries.add(new JournalEntry(now, Event.FENCING, Map.of()));
     if (finding == LiveSide.Finding.CUTOVER_INTERRUPTED) {
       return entries;

@@ -47,7 +47,7 @@ record StartChecks(
       }
       if (state.source().isPresent()) {
         StateChecks.requireSameSource(
-            options, state.source().get(), Long.toHexString(backend.source().id()));
+            options, state.source().get(), backend.source().id().toString());
       }
       return Optional.empty();
     } catch (LodestoneException e) {

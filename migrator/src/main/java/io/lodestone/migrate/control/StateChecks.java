@@ -1,5 +1,6 @@
 package io.lodestone.migrate.control;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.MigrationOptions;
@@ -81,7 +82,7 @@ final class StateChecks {
   /** Fails if the journal is of another source, whose fence must not be applied to this one. */
   static void requireSource(RunContext run) throws IOException {
     Journal journal = run.tracker().journal();
-    String source = Long.toHexString(run.source().id());
+    String source = run.source().id().toString();
     Optional<String> begunWith = journal.state().source();
     if (begunWith.isEmpty()) {
       journal.begin(source);
@@ -115,7 +116,7 @@ final class StateChecks {
         throw e;
       }
       String id = run.tracker().journal().state().source().orElseThrow();
-      run.source().expectId(Long.parseUnsignedLong(id, 16));
+      run.source().expectId(ClusterId.parse(id));
     }
   }
 }

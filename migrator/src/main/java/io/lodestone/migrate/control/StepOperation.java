@@ -1,5 +1,6 @@
 package io.lodestone.migrate.control;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
@@ -129,7 +130,7 @@ public final class StepOperation implements Operation<Plan, MigrationReport> {
   /** The source of a cold migration is a file, and has no id. */
   private static Optional<Target.Cluster> cluster(String id) {
     return id.matches("[0-9a-f]{1,16}")
-        ? Optional.of(new Target.Cluster(Long.parseUnsignedLong(id, 16)))
+        ? Optional.of(new Target.Cluster(ClusterId.parse(id)))
         : Optional.empty();
   }
 
@@ -137,9 +138,7 @@ public final class StepOperation implements Operation<Plan, MigrationReport> {
   private List<Target> targets(
       Optional<Target.Cluster> source, Optional<Target.Cluster> destination) {
     Optional<Target.Cluster> seeded =
-        options.seed().stream()
-            .flatMap(seed -> seed.clusterId().stream().mapToObj(Target.Cluster::new))
-            .findFirst();
+        options.seed().flatMap(seed -> seed.clusterId()).map(Target.Cluster::new);
     return List.of(
         orAddress(source, options.source()),
         orAddress(destination.or(() -> seeded), options.destination()),

@@ -1,6 +1,7 @@
 package io.lodestone.migrate.copy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
@@ -88,7 +89,7 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
               from,
               to);
       try (notice) {
-        long unused = from.clusterId(); // An outage must not look like a guard.
+        ClusterId unused = from.clusterId(); // An outage must not look like a guard.
         return new Plan.Simple(
             List.of(to.target()),
             Strangers.gainAccess(options.source(), options.destination())
@@ -152,7 +153,7 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
   }
 
   private void begin() throws InterruptedException {
-    String id = String.format(Locale.ROOT, "%016x", source.clusterId());
+    String id = String.format(Locale.ROOT, "%016x", source.clusterId().value());
     ByteString from = options.mapping().from();
     String prefix = from.isValidUtf8() ? from.toStringUtf8() : KeyText.of(from);
     CopyCheckpoint fresh = CopyCheckpoint.none(id, prefix, KeyText.of(options.mapping().to()));
@@ -160,7 +161,7 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
         options
             .checkpointKey()
             .orElse(ByteString.copyFromUtf8("lodestone/copy/" + id + "/").concat(from));
-    if (source.clusterId() == destination.clusterId()
+    if (source.clusterId().equals(destination.clusterId())
         && options.mapping().from().equals(options.mapping().to())) {
       throw new LodestoneException(
               "source and destination are the same keys in the same cluster",
@@ -191,7 +192,7 @@ public final class KeyCopy implements Operation<Plan, KeyCopyReport> {
     KeyMapping mapping = options.mapping();
     boolean nested =
         mapping.to().startsWith(mapping.from()) || mapping.from().startsWith(mapping.to());
-    if (source.clusterId() == destination.clusterId() && nested) {
+    if (source.clusterId().equals(destination.clusterId()) && nested) {
       throw new LodestoneException(
               "within one cluster, a prefix cannot be copied into itself",
               "choose two prefixes that do not overlap")

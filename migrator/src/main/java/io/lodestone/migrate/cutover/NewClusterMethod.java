@@ -87,7 +87,7 @@ public abstract class NewClusterMethod implements TransferMethod {
 
   protected final void awaitMembers() throws IOException, InterruptedException {
     DestinationSeeding.awaitStart(destination, options.timeout(), tracker);
-    if (destination.clusterId() == source.clusterId()) {
+    if (destination.clusterId().equals(source.clusterId())) {
       throw new LodestoneException(
           "the destination's endpoints belong to the source cluster",
           "use the endpoints of the cluster that was started on the new data");

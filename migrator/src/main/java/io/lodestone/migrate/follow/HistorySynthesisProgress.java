@@ -50,7 +50,7 @@ public final class HistorySynthesisProgress implements HistorySynthesisListener 
     if (wholeHistory) {
       tracker
           .journal()
-          .record(Event.FORGING, Map.of("destination", Long.toHexString(destination.clusterId())));
+          .record(Event.FORGING, Map.of("destination", destination.clusterId().toString()));
     }
     begunAt = -1;
   }

@@ -1,5 +1,6 @@
 package io.lodestone.migrate.plan;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
@@ -230,7 +231,7 @@ public final class Preflight {
         PreflightCheck.fine(
             "source",
             "cluster "
-                + Long.toHexString(source.clusterId())
+                + source.clusterId()
                 + " at revision "
                 + source.revision()
                 + " with "
@@ -319,7 +320,7 @@ public final class Preflight {
       }
       checkFreeSpace(target, bytes);
     }
-    if (seed.clusterId().isPresent() && seed.clusterId().getAsLong() == source.clusterId()) {
+    if (seed.clusterId().filter(source.clusterId()::equals).isPresent()) {
       checks.add(
           PreflightCheck.problem(
                   "destination",
@@ -341,16 +342,16 @@ public final class Preflight {
 
   private void silent(Endpoint endpoint) {
     try {
-      long cluster = destination.status(endpoint).getHeader().getClusterId();
+      ClusterId cluster = ClusterId.of(destination.status(endpoint).getHeader());
       checks.add(
-          cluster == source.clusterId()
+          cluster.equals(source.clusterId())
               ? PreflightCheck.problem(
                   "destination",
                   endpoint + " belongs to the source itself",
                   "use the endpoints that the new cluster will have")
               : PreflightCheck.problem(
                   "destination",
-                  endpoint + " is already running, as cluster " + Long.toHexString(cluster),
+                  endpoint + " is already running, as cluster " + cluster,
                   "make sure that no client has written to it, then stop it and keep its data aside: the"
                       + " destination must start on the data that the migration writes"));
     } catch (UnavailableException e) {

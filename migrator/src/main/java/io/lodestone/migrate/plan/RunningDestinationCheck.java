@@ -50,7 +50,7 @@ public final class RunningDestinationCheck {
     if (!learners.isEmpty()) {
       return learners; // they would refuse the other checks
     }
-    if (source.filter(from -> from.clusterId() == destination.clusterId()).isPresent()) {
+    if (source.filter(from -> from.clusterId().equals(destination.clusterId())).isPresent()) {
       return List.of(
           PreflightCheck.problem(
               "destination",
@@ -65,7 +65,7 @@ public final class RunningDestinationCheck {
                         "destination",
                         "it has a " + alarm.getAlarm() + " alarm and refuses writes",
                         "find out why, then run: etcdctl alarm disarm")));
-    boolean begun = synthesis.equals(Optional.of(Long.toHexString(destination.clusterId())));
+    boolean begun = synthesis.equals(Optional.of(destination.clusterId().toString()));
     if (!begun) {
       empty(count(destination));
     }

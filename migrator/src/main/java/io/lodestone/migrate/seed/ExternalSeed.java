@@ -39,7 +39,7 @@ public record ExternalSeed(MigrationOptions options) {
         Journal journal = lock.journal();
         EtcdConnection source = EtcdConnection.open(options.source())) {
       if (journal.state().source().isEmpty()) {
-        journal.begin(Long.toHexString(source.clusterId()));
+        journal.begin(source.clusterId().toString());
       }
       if (!journal.state().hasReached(Phase.SEED)) {
         journal.record(JournalEntry.Event.ENTERED, Map.of("phase", Phase.SEED.name()));

@@ -1,6 +1,7 @@
 package io.lodestone.migrate.simulation;
 
 import com.google.common.collect.Lists;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
@@ -65,23 +66,23 @@ final class SimulatedCluster implements Cluster {
   }
 
   @Override
-  public long id() {
+  public ClusterId id() {
     if (knownId == 0) {
       hasPlaceholders();
     }
-    return knownId;
+    return new ClusterId(knownId);
   }
 
   @Override
-  public void expectId(long id) {
+  public void expectId(ClusterId id) {
     if (knownId == 0) {
-      knownId = id;
+      knownId = id.value();
     }
   }
 
   /** Notes that a member has answered. Returns false if it belongs to another cluster. */
   boolean acceptsAnswer() {
-    expectId(etcd.clusterId());
+    expectId(new ClusterId(etcd.clusterId()));
     return knownId == etcd.clusterId();
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.operator.cluster;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
@@ -79,8 +80,7 @@ record ClusterHealth(
 
   void showIn(EtcdClusterStatus status) {
     Collection<StatusResponse> all = answers.values();
-    status.clusterId =
-        all.stream().findAny().map(one -> Long.toHexString(one.getHeader().getClusterId()));
+    status.clusterId = all.stream().findAny().map(one -> ClusterId.of(one.getHeader()).toString());
     status.readyMembers = Optional.of(answers.size() + "/" + members.size());
     status.leader =
         members.stream()

@@ -1,5 +1,6 @@
 package io.lodestone.operator.restore;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
 import io.lodestone.api.HarmNotAcceptedException;
@@ -89,7 +90,7 @@ final class RestoreAttempt {
     }
     ClientOptions options = task.cluster().orElseThrow().toCluster(mounts.secrets());
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      long clusterId = cluster.clusterId();
+      ClusterId clusterId = cluster.clusterId();
       if (task.keys().isPresent()) {
         keys(task, cluster);
       } else {
@@ -98,9 +99,9 @@ final class RestoreAttempt {
     }
   }
 
-  private void intoEmptyCluster(ClientOptions options, long clusterId, Consent consent)
+  private void intoEmptyCluster(ClientOptions options, ClusterId clusterId, Consent consent)
       throws IOException, InterruptedException {
-    String target = Long.toHexString(clusterId);
+    String target = clusterId.toString();
     MigrationListener listener =
         new MigrationListener() {
           @Override

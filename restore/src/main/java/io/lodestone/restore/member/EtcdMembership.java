@@ -1,6 +1,7 @@
 package io.lodestone.restore.member;
 
 import com.google.common.base.Stopwatch;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmType;
@@ -37,7 +38,7 @@ final class EtcdMembership implements Membership {
 
   private final Machine machine;
   private final MemberSetup setup;
-  private final long clusterId;
+  private final ClusterId clusterId;
   private final List<String> voterUrls;
   private final Path scratch;
   private final EtcdConnection voters;
@@ -47,13 +48,13 @@ final class EtcdMembership implements Membership {
   EtcdMembership(
       Machine machine,
       MemberSetup setup,
-      String clusterId,
+      ClusterId clusterId,
       List<String> voterUrls,
       Duration timeout,
       Path scratch) {
     this.machine = machine;
     this.setup = setup;
-    this.clusterId = Membership.parseId(clusterId);
+    this.clusterId = clusterId;
     this.voterUrls = voterUrls;
     this.scratch = scratch;
     this.voters = connect(voterUrls);

@@ -1,5 +1,6 @@
 package io.lodestone.restore.member;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.replay.AppliedRevision;
 import io.lodestone.repository.MemberList;
@@ -285,7 +286,7 @@ public final class InstalledMember implements LocalMember {
   }
 
   @Override
-  public Membership membership(String clusterId, List<String> voters, Duration timeout) {
+  public Membership membership(ClusterId clusterId, List<String> voters, Duration timeout) {
     return new EtcdMembership(machine, setup(), clusterId, voters, timeout, scratch.path());
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.restore.member;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.Installation;
@@ -148,10 +149,9 @@ public interface LocalMember extends AutoCloseable {
   /**
    * Connects to the cluster that the member rejoins. The caller closes the result.
    *
-   * @param clusterId in hex
    * @param voters the client URLs of the other voters
    */
-  Membership membership(String clusterId, List<String> voters, Duration timeout);
+  Membership membership(ClusterId clusterId, List<String> voters, Duration timeout);
 
   @Override
   void close() throws IOException;

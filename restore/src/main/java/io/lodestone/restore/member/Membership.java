@@ -51,7 +51,7 @@ public interface Membership extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Reads the id of a member or a cluster, as journals store it. */
+  /** Reads the id of a member, as journals store it. */
   static long parseId(String hex) {
     return Long.parseUnsignedLong(hex, 16);
   }

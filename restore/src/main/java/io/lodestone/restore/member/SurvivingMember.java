@@ -1,5 +1,6 @@
 package io.lodestone.restore.member;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
@@ -41,7 +42,7 @@ record SurvivingMember(DataPlace place) {
         .map(
             log ->
                 new MemberData(
-                    log.clusterId(),
+                    new ClusterId(log.clusterId()),
                     new MemberData.LogEnd(log.lastTerm(), log.lastIndex()),
                     storedRevision()));
   }

@@ -2,6 +2,7 @@ package io.lodestone.restore.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
@@ -88,7 +89,8 @@ public final class PeerProbe implements Peers, PeerSearch.Ports {
             () ->
                 isOpen(ownEndpoint)
                     ? Optional.of(
-                        new PeerStatus(ownEndpoint, PeerStatus.State.RUNNING, "", 0, List.of()))
+                        new PeerStatus(
+                            ownEndpoint, PeerStatus.State.RUNNING, ClusterId.UNKNOWN, 0, List.of()))
                     : Optional.empty());
   }
 
@@ -106,14 +108,15 @@ public final class PeerProbe implements Peers, PeerSearch.Ports {
           new PeerStatus(
               url,
               status.getLeader() == 0 ? PeerStatus.State.NO_LEADER : PeerStatus.State.HAS_LEADER,
-              Long.toHexString(status.getHeader().getClusterId()),
+              ClusterId.of(status.getHeader()),
               status.getHeader().getRevision(),
               membersOf(member),
               Long.toHexString(status.getHeader().getMemberId())));
     } catch (LodestoneException e) {
       // One that wants a login may well have a leader.
       return !skipsLogin && MemberProbe.needsLogin(e)
-          ? Optional.of(new PeerStatus(url, PeerStatus.State.HAS_LEADER, "", 0, List.of()))
+          ? Optional.of(
+              new PeerStatus(url, PeerStatus.State.HAS_LEADER, ClusterId.UNKNOWN, 0, List.of()))
           : Optional.empty();
     }
   }
@@ -156,7 +159,9 @@ public final class PeerProbe implements Peers, PeerSearch.Ports {
   @Override
   public Optional<PeerStatus> askPeerPort(String url) {
     return isOpen(url)
-        ? Optional.of(new PeerStatus(url, PeerStatus.State.RUNNING, "", 0, membersAtPeerPort(url)))
+        ? Optional.of(
+            new PeerStatus(
+                url, PeerStatus.State.RUNNING, ClusterId.UNKNOWN, 0, membersAtPeerPort(url)))
         : Optional.empty();
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.restore.peers;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.repository.MemberList;
 import java.util.Collections;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
  * What a running member of the old cluster tells about itself. Immutable.
  *
  * @param endpoint the client or peer URL that responded
- * @param clusterId in hex; empty if unknown
+ * @param clusterId may be {@link ClusterId#UNKNOWN}
  * @param revision 0 if unknown
  * @param members its member list; empty if unknown
  * @param memberId of the member that has answered, in hex; empty if unknown
@@ -16,14 +17,14 @@ import java.util.List;
 public record PeerStatus(
     String endpoint,
     State state,
-    String clusterId,
+    ClusterId clusterId,
     long revision,
     List<MemberList.Entry> members,
     String memberId) {
   public PeerStatus(
       String endpoint,
       State state,
-      String clusterId,
+      ClusterId clusterId,
       long revision,
       List<MemberList.Entry> members) {
     this(endpoint, state, clusterId, revision, members, "");

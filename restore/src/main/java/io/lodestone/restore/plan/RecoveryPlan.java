@@ -233,6 +233,6 @@ public record RecoveryPlan(
   /** Machines that could not find each other's plan make their own, and still form one cluster. */
   public boolean startsSameClusterAs(RecoveryPlan other) {
     return undoes().isPresent() == other.undoes().isPresent()
-        && cluster().clusterId() == other.cluster().clusterId();
+        && cluster().clusterId().equals(other.cluster().clusterId());
   }
 }

@@ -148,7 +148,8 @@ final class BackupResumption {
         // A store chooses its cluster id at its first start.
         long revision =
             source.backedUpSince(
-                plan.madeAt(), id -> overview.recoversStores() || id == plan.cluster().clusterId());
+                plan.madeAt(),
+                id -> overview.recoversStores() || id == plan.cluster().clusterId().value());
         if (revision >= plan.newRevision()) {
           options.listener.backupResumed(revision);
           return Backup.RESUMED;

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
@@ -121,7 +122,7 @@ final class CopyCheck {
     if (end.isEmpty()) {
       return false;
     }
-    String clusterId = Long.toHexString(end.get().getKey());
+    ClusterId clusterId = new ClusterId(end.get().getKey());
     long backedUp = end.get().getValue().revision();
     for (int i = 0; i < hosts.all().size(); i++) {
       MachinePlan host = planned.overview().hosts().get(i);
@@ -135,8 +136,8 @@ final class CopyCheck {
     return false;
   }
 
-  private static boolean mayBe(PeerStatus member, String clusterId, long backedUp) {
-    return (member.clusterId().isEmpty() || member.clusterId().equals(clusterId))
+  private static boolean mayBe(PeerStatus member, ClusterId clusterId, long backedUp) {
+    return !member.clusterId().contradicts(clusterId)
         && (member.revision() == 0 || member.revision() >= backedUp);
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.ClusterSpec;
@@ -84,7 +85,7 @@ public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boo
     long clusters =
         running.values().stream()
             .map(PeerStatus::clusterId)
-            .filter(id -> !id.isEmpty())
+            .filter(ClusterId::known)
             .distinct()
             .count();
     // A founding member that has restarted empty has the cluster's id, but lists only itself.
@@ -139,11 +140,11 @@ public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boo
   private static boolean isRecovered(
       PeerStatus status, RecoveryOverview overview, boolean othersFollow) {
     ClusterSpec cluster = overview.plan().cluster();
-    if (!status.clusterId().isEmpty()) {
+    if (status.clusterId().known()) {
       // A store chooses its cluster id at its first start.
       return overview.recoversStores()
           ? status.revision() >= overview.plan().newRevision()
-          : status.clusterId().equals(Long.toHexString(cluster.clusterId()));
+          : status.clusterId().equals(cluster.clusterId());
     }
     if (status.members().isEmpty()) {
       // Each of those machines has checked the old cluster.

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.ClusterStart;
@@ -76,7 +77,7 @@ public final class RecoveryHistory {
 
   /** Whether another cluster has been recorded to start after that of a plan. */
   boolean hasLaterThan(RecoveryPlan plan) {
-    long own = plan.cluster().clusterId();
+    long own = plan.cluster().clusterId().value();
     return read(repository ->
             repository.successions().hasStartAbove(lineageOf(plan), own, plan.newRevision()))
         .orElse(false);
@@ -120,13 +121,14 @@ public final class RecoveryHistory {
     Lineage source = lineageOf(plan);
     Set<Lineage> lineages = new LinkedHashSet<>(repository.successions().inUse(source));
     repository.newest(source.clusterId()).ifPresent(lineages::add);
-    repository.newest(plan.cluster().clusterId()).ifPresent(lineages::add);
+    repository.newest(plan.cluster().clusterId().value()).ifPresent(lineages::add);
     return lineages;
   }
 
   /** Returns the lineage whose cluster a plan has replaced. */
   Optional<Lineage> replacedBy(RecoveryPlan plan) {
-    return read(repository -> repository.successions().replacedBy(plan.cluster().clusterId()))
+    return read(repository ->
+            repository.successions().replacedBy(plan.cluster().clusterId().value()))
         .flatMap(found -> found);
   }
 
@@ -168,7 +170,7 @@ public final class RecoveryHistory {
                     new Successions.NewCluster(
                         plan.undoes().isPresent() ? Cause.UNDO : Cause.RECOVERY,
                         lineageOf(plan),
-                        plan.cluster().clusterId(),
+                        plan.cluster().clusterId().value(),
                         plan.newRevision(),
                         plan.point().lineage().isPresent()
                             ? OptionalLong.of(plan.point().revision())
@@ -178,7 +180,7 @@ public final class RecoveryHistory {
   }
 
   /** Records that a cluster is put back as it was, in the place of a plan's. */
-  void recordReturn(RecoveryPlan undone, long clusterId, Instant now) {
+  void recordReturn(RecoveryPlan undone, ClusterId clusterId, Instant now) {
     OptionalWrites.tryWrite(
         "the undo",
         warnings,
@@ -186,7 +188,7 @@ public final class RecoveryHistory {
             access
                 .repository()
                 .successions()
-                .recordReturn(undone.cluster().clusterId(), clusterId, now));
+                .recordReturn(undone.cluster().clusterId().value(), clusterId.value(), now));
   }
 
   private <T> Optional<T> read(Query<T> query) {

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
@@ -145,7 +146,7 @@ final class SurvivorRecoverySource extends RecoverySource {
   }
 
   /** Returns the id of the cluster whose data {@link #offer} takes. */
-  long clusterId() throws IOException, InterruptedException {
+  ClusterId clusterId() throws IOException, InterruptedException {
     return newest(candidates()).data().clusterId();
   }
 
@@ -165,7 +166,8 @@ final class SurvivorRecoverySource extends RecoverySource {
           .inspect(before)
           .filter(
               data ->
-                  before.stream().allMatch(plan -> plan.cluster().clusterId() != data.clusterId()))
+                  before.stream()
+                      .noneMatch(plan -> plan.cluster().clusterId().equals(data.clusterId())))
           .ifPresent(data -> candidates.add(new Candidate(host, data)));
     }
     return candidates;
@@ -180,7 +182,7 @@ final class SurvivorRecoverySource extends RecoverySource {
     Comparator<Candidate> byLog =
         Comparator.comparing((Candidate one) -> one.data().logEnd().term())
             .thenComparing(one -> one.data().logEnd().index());
-    long clusterId =
+    ClusterId clusterId =
         candidates.stream()
             .max(
                 Comparator.comparing((Candidate one) -> one.data().revision()).thenComparing(byLog))
@@ -188,7 +190,7 @@ final class SurvivorRecoverySource extends RecoverySource {
             .data()
             .clusterId();
     return candidates.stream()
-        .filter(one -> one.data().clusterId() == clusterId)
+        .filter(one -> one.data().clusterId().equals(clusterId))
         .max(byLog)
         .orElseThrow();
   }

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Target;
@@ -133,7 +134,7 @@ final class UndoPlanner {
   /** Returns whether a member can start on the old data. */
   boolean hasOldData(RecoveryPlan undone) throws IOException, InterruptedException {
     try {
-      return oldData(undone).clusterId() != 0;
+      return oldData(undone).clusterId().known();
     } catch (LodestoneException e) {
       return false; // They are missing or damaged, as the plan has said.
     }
@@ -146,7 +147,7 @@ final class UndoPlanner {
       return;
     }
     try {
-      long clusterId = oldData(undone).clusterId();
+      ClusterId clusterId = oldData(undone).clusterId();
       history.get().recordReturn(undone, clusterId, hosts.time().now());
     } catch (LodestoneException e) {
       // Without readable old data, no cluster comes back that a backup could continue.
@@ -242,7 +243,7 @@ final class UndoPlanner {
   /** The recovered cluster may have grown or shrunk. */
   private int memberCount(RecoveryPlan undone, Set<Host> withMembers)
       throws IOException, InterruptedException {
-    String clusterId = Long.toHexString(undone.cluster().clusterId());
+    ClusterId clusterId = undone.cluster().clusterId();
     for (Host host : withMembers) {
       for (PeerStatus own : host.steps().findRunning(List.of())) {
         if (own.clusterId().equals(clusterId) && !own.members().isEmpty()) {
@@ -279,11 +280,10 @@ final class UndoPlanner {
 
   /** If the old cluster lives, the old data belong in it, and a third cluster would help nobody. */
   private static void requireOldClusterLost(RecoveryPlan undone, OldCluster found) throws Obstacle {
-    String recovered = Long.toHexString(undone.cluster().clusterId());
+    ClusterId recovered = undone.cluster().clusterId();
     for (PeerStatus status : found.running()) {
       if (status.state() == PeerStatus.State.HAS_LEADER
-          && !status.clusterId().isEmpty()
-          && !status.clusterId().equals(recovered)
+          && status.clusterId().contradicts(recovered)
           && status.members().size() > 1) {
         throw new Obstacle("the old cluster still runs at " + status.endpoint());
       }
@@ -301,7 +301,7 @@ final class UndoPlanner {
       throw new Obstacle("the machines are undone one by one, and share no backup of the old data");
     }
     RecoverySource.Offer offer = repository.offerEndOf(replaced.get());
-    if (own.get().clusterId() != replaced.get().clusterId()
+    if (own.get().clusterId().value() != replaced.get().clusterId()
         || own.get().revision() > offer.point().revision()
         || repository.lacksUsersOf(
             hosts.all().get(0).steps().storedAuth(Optional.of(undone)),

@@ -1,6 +1,7 @@
 package io.lodestone.restore.rejoin;
 
 import com.google.common.base.Preconditions;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Operation;
@@ -84,7 +85,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
   public record Plan(
       Origin origin,
       MachinePlan host,
-      String clusterId,
+      ClusterId clusterId,
       List<String> voters,
       Optional<String> oldId)
       implements io.lodestone.api.Plan {
@@ -92,7 +93,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
     public List<Target> targets() {
       return origin == Origin.FINISHED
           ? List.of()
-          : List.of(new Target.Cluster(Long.parseUnsignedLong(clusterId, 16)), host.target());
+          : List.of(new Target.Cluster(clusterId), host.target());
     }
   }
 
@@ -195,10 +196,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
     DataPlace own = DataPlace.inUse(machine, installation);
     long revision = member.storedRevision(own);
     if (revision >= Math.max(2, cluster.revision())
-        && member
-            .inspect(own)
-            .filter(data -> data.clusterId() != Membership.parseId(cluster.id()))
-            .isPresent()) {
+        && member.inspect(own).filter(data -> !data.clusterId().equals(cluster.id())).isPresent()) {
       throw new LodestoneException(
               "this machine has revision "
                   + revision
@@ -290,7 +288,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
   /** A journal is outdated if somebody else has replaced the cluster or this member since. */
   private static boolean matches(RejoinJournal journal, RemainingCluster cluster) {
     Optional<String> listed = cluster.own().map(MemberList.Entry::id);
-    return journal.clusterId().equals(cluster.id())
+    return journal.clusterId().equals(cluster.id().toString())
         && (journal.reached(Stage.ADDED)
             ? listed.equals(journal.newId())
             : listed.equals(journal.oldId())
@@ -314,7 +312,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
     return new RejoinJournal(
         RejoinJournal.VERSION,
         installation,
-        cluster.id(),
+        cluster.id().toString(),
         cluster.voters(),
         cluster.own().map(MemberList.Entry::id),
         Optional.empty(),
@@ -338,7 +336,8 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
     shortfalls.addAll(prepared.orElseThrow().foreseen());
     prepared = Optional.empty();
     if (planned.underWay()) {
-      try (Membership cluster = member.membership(planned.clusterId(), others, request.timeout())) {
+      try (Membership cluster =
+          member.membership(ClusterId.parse(planned.clusterId()), others, request.timeout())) {
         journal =
             new RejoinRun(locked, planned, listener, shortfalls::add)
                 .run(

@@ -1,5 +1,6 @@
 package io.lodestone.restore.rejoin;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.HostMap;
@@ -19,13 +20,12 @@ import java.util.stream.Collectors;
 /**
  * The cluster that a member rejoins, as its other voters report it. Immutable.
  *
- * @param id in hex
  * @param own the cluster's entry for this machine; empty if it was removed
  * @param voters the client URLs of the other voters that have a leader
  * @param absent the rest of the other voters
  */
 public record RemainingCluster(
-    String id,
+    ClusterId id,
     long revision,
     Optional<MemberList.Entry> own,
     List<String> voters,
@@ -156,7 +156,8 @@ public record RemainingCluster(
   }
 
   /** Empty if the voter is down or has no leader. Fails for a learner, or in another cluster. */
-  private static Optional<String> servingUrl(MemberList.Entry member, Peers probe, String clusterId)
+  private static Optional<String> servingUrl(
+      MemberList.Entry member, Peers probe, ClusterId clusterId)
       throws IOException, InterruptedException {
     if (member.learner()) {
       throw new LodestoneException(

@@ -87,7 +87,7 @@ record ProgressCheck(
       throws IOException, InterruptedException {
     Observation now =
         new Observation(
-            data.clusterId(),
+            data.clusterId().value(),
             data.memberId(),
             data.appliedIndex(),
             data.lastLogIndex(),
@@ -111,7 +111,7 @@ record ProgressCheck(
       List<PeerStatus> led =
           member.peers().probe(otherMembers(data)).stream()
               .filter(status -> status.state() == PeerStatus.State.HAS_LEADER)
-              .filter(status -> status.clusterId().equals(Long.toHexString(data.clusterId())))
+              .filter(status -> status.clusterId().equals(data.clusterId()))
               .toList();
       return new ClusterView(
           !led.isEmpty(),

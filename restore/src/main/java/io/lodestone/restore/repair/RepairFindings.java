@@ -1,5 +1,6 @@
 package io.lodestone.restore.repair;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
@@ -91,11 +92,14 @@ record RepairFindings(
     return site.journal().seen().isPresent() || site.journal().attempt().isPresent();
   }
 
-  /** Returns the cluster that the lost data belonged to; 0 if that is unknown. */
-  long clusterId() {
-    return data.clusterId() != 0
+  /** Returns the cluster that the lost data belonged to, which may be unknown. */
+  ClusterId clusterId() {
+    return data.clusterId().known()
         ? data.clusterId()
-        : site.journal().seen().map(RepairJournal.Seen::clusterId).orElse(0L);
+        : site.journal()
+            .seen()
+            .map(seen -> new ClusterId(seen.clusterId()))
+            .orElse(ClusterId.UNKNOWN);
   }
 
   /** Returns the highest revision that the member is known to have had. */
@@ -205,10 +209,7 @@ record RepairFindings(
     return site.journal().attempt().isEmpty()
         && other.members().stream()
             .filter(this::isOwn)
-            .anyMatch(
-                own ->
-                    starting.wouldJoin(
-                        Membership.parseId(other.clusterId()), Membership.parseId(own.id())));
+            .anyMatch(own -> starting.wouldJoin(other.clusterId(), Membership.parseId(own.id())));
   }
 
   @Override

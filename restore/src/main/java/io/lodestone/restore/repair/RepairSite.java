@@ -1,5 +1,6 @@
 package io.lodestone.restore.repair;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.etcdfile.member.DataCondition;
@@ -157,7 +158,7 @@ final class RepairSite {
     recordStart(
         Optional.of(
             new RepairJournal.Seen(
-                now(), data.clusterId(), data.appliedIndex(), data.revision(), members)));
+                now(), data.clusterId().value(), data.appliedIndex(), data.revision(), members)));
   }
 
   private void recordStart(Optional<RepairJournal.Seen> seen) throws IOException {
@@ -261,7 +262,8 @@ final class RepairSite {
    *
    * @param outcome what will have been done and lost, as a sentence
    */
-  DataReplacement begin(DataCondition data, long clusterId, String outcome) throws IOException {
+  DataReplacement begin(DataCondition data, ClusterId clusterId, String outcome)
+      throws IOException {
     FileOwners.createDataDirectory(place().data(), installation.user());
     String aside = DataSwap.unusedAside(ASIDE, machine, installation, now());
     DataReplacement swap = swap(onVolume(aside));
@@ -275,16 +277,16 @@ final class RepairSite {
             + ". "
             + outcome
             + (data.state() == DataCondition.State.MISSING ? "" : ". Its old data are in " + old);
-    save(journal.attempting(aside, clusterId, note(text)));
+    save(journal.attempting(aside, clusterId.value(), note(text)));
     return swap;
   }
 
   /** Adds a warning to the report of the attempt that has begun. */
-  void addToReport(long clusterId, String warning) throws IOException {
+  void addToReport(ClusterId clusterId, String warning) throws IOException {
     RepairJournal.Attempt attempt = journal.attempt().orElseThrow();
     RepairNote note =
         new RepairNote(attempt.note().at(), attempt.note().text() + ". Warning: " + warning);
-    save(journal.attempting(attempt.aside(), clusterId, note));
+    save(journal.attempting(attempt.aside(), clusterId.value(), note));
   }
 
   /** Returns the swap of the attempt that has not been reported. */

@@ -40,7 +40,7 @@ record StartHistory(
       int settingsHash) {
     /** Whether the data have advanced since, or were replaced by those of another member. */
     boolean isOutdatedBy(DataCondition data) {
-      return data.clusterId() != clusterId
+      return data.clusterId().value() != clusterId
           || data.memberId() != memberId
           || data.appliedIndex() > appliedIndex
           || data.lastLogIndex() > lastLogIndex;

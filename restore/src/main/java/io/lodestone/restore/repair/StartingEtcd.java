@@ -1,6 +1,7 @@
 package io.lodestone.restore.repair;
 
 import com.google.common.collect.Iterables;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
@@ -56,10 +57,10 @@ public record StartingEtcd(Machine machine, InstallationFinder finder, Installat
   }
 
   @Override
-  public boolean wouldJoin(long clusterId, long memberId) {
+  public boolean wouldJoin(ClusterId clusterId, long memberId) {
     return finder.setting(installation, "initial-cluster-state").contains("existing")
         || initialSpec()
-            .filter(spec -> spec.clusterId() == clusterId)
+            .filter(spec -> spec.clusterId().equals(clusterId))
             .filter(spec -> spec.members().stream().anyMatch(one -> spec.memberId(one) == memberId))
             .isPresent();
   }

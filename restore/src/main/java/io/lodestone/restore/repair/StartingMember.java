@@ -1,5 +1,6 @@
 package io.lodestone.restore.repair;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.member.DataCondition;
@@ -31,7 +32,7 @@ public interface StartingMember {
   List<MemberSpec> initialCluster();
 
   /** Whether etcd, started without data, would join that cluster as that member. */
-  boolean wouldJoin(long clusterId, long memberId);
+  boolean wouldJoin(ClusterId clusterId, long memberId);
 
   boolean forcesNewCluster();
 

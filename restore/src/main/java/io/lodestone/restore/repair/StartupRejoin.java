@@ -77,11 +77,11 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RepairListen
             List.of(),
             found.otherMembers(),
             HostMap.NONE);
-    long id = Membership.parseId(cluster.id());
-    if (found.clusterId() != 0 && found.clusterId() != id) {
+
+    if (found.clusterId().contradicts(cluster.id())) {
       throw refusal(
           "the member belonged to cluster "
-              + Long.toHexString(found.clusterId())
+              + found.clusterId()
               + ", but the others belong to "
               + cluster.id());
     }
@@ -96,7 +96,7 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RepairListen
     // stop.
     boolean mayBeUnlisted =
         found.starting().scripts().isPresent()
-            || found.site().journal().attemptedClusterIds().contains(id);
+            || found.site().journal().attemptedClusterIds().contains(cluster.id().value());
     if (!cluster
         .own()
         .map(own -> RemainingCluster.isAt(found.installation(), own) && !own.learner())
@@ -115,10 +115,10 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RepairListen
     DataReplacement swap =
         site.begin(
             found.data(),
-            Membership.parseId(cluster.id()),
+            cluster.id(),
             "It has rejoined cluster " + cluster.id() + ", and no write was lost");
     if (shortage.isPresent()) {
-      site.addToReport(Membership.parseId(cluster.id()), shortage.get());
+      site.addToReport(cluster.id(), shortage.get());
     }
     Optional<String> oldId = cluster.own().map(MemberList.Entry::id);
     AtomicLong newId = new AtomicLong();
@@ -148,7 +148,7 @@ record StartupRejoin(RepairFindings found, RepairThrottle throttle, RepairListen
               new RejoinJournal(
                   RejoinJournal.VERSION,
                   found.installation(),
-                  cluster.id(),
+                  cluster.id().toString(),
                   cluster.voters(),
                   oldId,
                   Optional.of(Long.toHexString(newId.get())),

@@ -1,6 +1,7 @@
 package io.lodestone.restore.repair;
 
 import com.google.common.primitives.Longs;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.etcdfile.member.DataCondition;
@@ -107,7 +108,9 @@ record StartupRestore(RepairFindings found, RepairListener listener) {
     Successions successions = source.repository().successions();
     boolean replaced =
         successions.hasStartAbove(
-            lineage, found.clusterId() == 0 ? lineage.clusterId() : found.clusterId(), 0);
+            lineage,
+            found.clusterId().known() ? found.clusterId().value() : lineage.clusterId(),
+            0);
     for (long attempted : found.site().journal().attemptedClusterIds()) {
       replaced = replaced && successions.hasStartAbove(lineage, attempted, 0);
     }
@@ -123,14 +126,14 @@ record StartupRestore(RepairFindings found, RepairListener listener) {
           "the backup is still growing, so the cluster may be running elsewhere");
     }
     // A lone member keeps its first peer URL when its settings change.
-    if (found.clusterId() != lineage.clusterId()
+    if (found.clusterId().value() != lineage.clusterId()
         && RepairFindings.possibleVoters(newest.get().members()).stream().noneMatch(found::isOwn)) {
       throw RepairFindings.doubt("lineage " + lineage + " is the backup of another member");
     }
   }
 
   private boolean isOfLostData(Newest backup) {
-    return (found.clusterId() == 0 || found.clusterId() == backup.lineage().clusterId())
+    return !found.clusterId().contradicts(new ClusterId(backup.lineage().clusterId()))
         && found
             .site()
             .journal()

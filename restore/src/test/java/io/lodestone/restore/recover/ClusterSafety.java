@@ -83,7 +83,7 @@ final class ClusterSafety implements SimulatedWorld.Witness {
       if (machines.contains(ahead.get().host())) {
         throw new AssertionError("a recovery leaves out the outage journal");
       }
-      plannedWithoutJournal.add(plan.cluster().clusterId());
+      plannedWithoutJournal.add(plan.cluster().clusterId().value());
     }
   }
 
@@ -111,7 +111,7 @@ final class ClusterSafety implements SimulatedWorld.Witness {
 
   /** Notes that an undo is about to move old data back as they are. */
   void movingBack(List<SimulatedMachine> machines, UndoOverview undo) {
-    long undoneId = undo.undone().cluster().clusterId();
+    long undoneId = undo.undone().cluster().clusterId().value();
     Optional<ModelCluster> undone =
         world.clusters.stream().filter(one -> one.id == undoneId).findFirst();
     for (SimulatedMachine machine : machines) {
@@ -199,7 +199,7 @@ final class ClusterSafety implements SimulatedWorld.Witness {
     if (command.plan.isEmpty()) {
       return;
     }
-    long newId = command.plan.get().cluster().clusterId();
+    long newId = command.plan.get().cluster().clusterId().value();
     world.clusters.stream()
         .filter(one -> one.id == newId && !truth.isBackedUp(one))
         .forEach(truth::putIntoService);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.Installation;
@@ -211,7 +212,7 @@ public abstract class MemberContract {
   @Test
   void servesItsExportedDataAsNewCluster() throws Exception {
     LocalMember member = members.get(0);
-    long oldId = Membership.parseId(status(0).clusterId());
+    ClusterId oldId = status(0).clusterId();
     eventually(() -> assertThat(member.storedRevision(data(0))).isEqualTo(2));
     Path file = machines.get(0).resolve("/export.db");
     MemberExport export = member.export(data(0), file);
@@ -233,11 +234,11 @@ public abstract class MemberContract {
     member.start();
 
     eventually(() -> assertThat(member.probe()).isEmpty());
-    assertThat(status(0).clusterId()).isEqualTo(Long.toHexString(plan.cluster().clusterId()));
+    assertThat(status(0).clusterId()).isEqualTo(plan.cluster().clusterId());
     assertThat(status(0).revision()).isEqualTo(START);
     assertThat(member.prove(plan, source).hash()).isPresent();
     assertThat(member.inspect(swap(0).oldPlace()).orElseThrow())
-        .matches(old -> old.clusterId() == oldId && old.revision() == 2);
+        .matches(old -> old.clusterId().equals(oldId) && old.revision() == 2);
     DataPlace missing = new DataPlace(machines.get(0).resolve("/missing"), Optional.empty());
     assertThat(member.inspect(missing)).isEmpty();
     assertThat(member.storedRevision(missing)).isZero();

@@ -453,7 +453,7 @@ final class RecoveryTest {
         RevisionStream base = new SnapshotFileSource(snapshot).openAtBase(Reason.INITIAL);
         RepositoryWriter writer =
             repository.openWriter(
-                cluster.clusterId(),
+                cluster.clusterId().value(),
                 WriterIdentity.here("test"),
                 TakeoverTimeout.FORCED,
                 WriterSettings.DEFAULT)) {

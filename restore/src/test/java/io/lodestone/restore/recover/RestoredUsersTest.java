@@ -355,7 +355,7 @@ final class RestoredUsersTest {
         RevisionStream base = new SnapshotFileSource(snapshot).openAtBase(Reason.AUTH_CHANGED);
         RepositoryWriter writer =
             repository.openWriter(
-                cluster.clusterId(),
+                cluster.clusterId().value(),
                 WriterIdentity.here("test"),
                 TakeoverTimeout.FORCED,
                 WriterSettings.DEFAULT)) {

@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.base.Verify;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.ClusterSpec;
@@ -114,13 +115,14 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
 
   private static PeerStatus silent(String peerUrl, SimulatedMachine other) {
     List<MemberList.Entry> members = other.running().orElseThrow().cluster.memberList();
-    return new PeerStatus(peerUrl, PeerStatus.State.RUNNING, "", 0, members);
+    return new PeerStatus(peerUrl, PeerStatus.State.RUNNING, ClusterId.UNKNOWN, 0, members);
   }
 
   @Override
   public Optional<PeerStatus> askOwnMember() {
     String url = SimulatedMachine.clientUrl(machine.name);
-    PeerStatus silent = new PeerStatus(url, PeerStatus.State.RUNNING, "", 0, List.of());
+    PeerStatus silent =
+        new PeerStatus(url, PeerStatus.State.RUNNING, ClusterId.UNKNOWN, 0, List.of());
     return askClientPort(url).or(() -> machine.running().map(any -> silent));
   }
 
@@ -136,7 +138,7 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
                   world.quorumOf(copy.cluster).contains(other)
                       ? PeerStatus.State.HAS_LEADER
                       : PeerStatus.State.NO_LEADER,
-                  Long.toHexString(copy.cluster.id),
+                  new ClusterId(copy.cluster.id),
                   copy.data.revision(),
                   copy.cluster.votes(copy) ? copy.cluster.memberList() : List.of(),
                   Long.toHexString(copy.memberId));
@@ -150,7 +152,7 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
         .map(
             copy ->
                 new MemberData(
-                    copy.cluster.id,
+                    new ClusterId(copy.cluster.id),
                     new MemberData.LogEnd(copy.term, copy.index),
                     storedRevision(place)));
   }
@@ -316,7 +318,7 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   }
 
   @Override
-  public Membership membership(String clusterId, List<String> voters, Duration timeout) {
+  public Membership membership(ClusterId clusterId, List<String> voters, Duration timeout) {
     return new SimulatedMembership(
         running(voters.get(0))
             .orElseThrow(SimulatedMember::unavailable)

@@ -145,7 +145,7 @@ public final class SimulatedOperator {
         "  "
             + overview.origin()
             + " plan for cluster "
-            + Long.toHexString(plan.cluster().clusterId())
+            + plan.cluster().clusterId()
             + " at "
             + plan.newRevision()
             + ": "
@@ -153,7 +153,7 @@ public final class SimulatedOperator {
     plan.point()
         .lineage()
         .flatMap(Lineage::parse)
-        .ifPresent(source -> truth.madeFrom(plan.cluster().clusterId(), source));
+        .ifPresent(source -> truth.madeFrom(plan.cluster().clusterId().value(), source));
     safety.planned(plan, agreed.contains(plan));
     interlude.run();
     return plan;

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -76,7 +77,7 @@ public final class SimulatedStart implements StartingMember {
   }
 
   @Override
-  public boolean wouldJoin(long clusterId, long memberId) {
+  public boolean wouldJoin(ClusterId clusterId, long memberId) {
     return joinsExistingCluster;
   }
 
@@ -103,16 +104,23 @@ public final class SimulatedStart implements StartingMember {
 
   public DataCondition condition() {
     if (copy().isEmpty()) {
-      return new DataCondition(DataCondition.State.MISSING, "no data", 0, 0, 0, List.of(), false);
+      return new DataCondition(
+          DataCondition.State.MISSING, "no data", ClusterId.UNKNOWN, 0, 0, List.of(), false);
     }
     Copy copy = copy().get();
     return copy.corrupt && !readsDamagedDatabase
         ? new DataCondition(
-            DataCondition.State.DAMAGED, "damaged", copy.cluster.id, 0, 0, List.of(), false)
+            DataCondition.State.DAMAGED,
+            "damaged",
+            new ClusterId(copy.cluster.id),
+            0,
+            0,
+            List.of(),
+            false)
         : new DataCondition(
             copy.corrupt ? DataCondition.State.DAMAGED : DataCondition.State.SOUND,
             copy.corrupt ? "damaged" : "sound",
-            copy.cluster.id,
+            new ClusterId(copy.cluster.id),
             copy.index,
             copy.data.revision(),
             copy.index == 0 ? List.of() : copy.cluster.memberRows(),

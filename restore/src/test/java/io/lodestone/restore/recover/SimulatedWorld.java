@@ -142,11 +142,11 @@ public final class SimulatedWorld {
         "one plan restores different data");
     ClusterSpec spec = plan.cluster();
     for (ModelCluster known : clusters) {
-      if (known.id == spec.clusterId()) {
+      if (known.id == spec.clusterId().value()) {
         return known;
       }
     }
-    ModelCluster cluster = new ModelCluster(spec.clusterId(), data, sharesAddress);
+    ModelCluster cluster = new ModelCluster(spec.clusterId().value(), data, sharesAddress);
     spec.members()
         .forEach(member -> cluster.addMember(spec.memberId(member), member.name(), false));
     clusters.add(cluster);

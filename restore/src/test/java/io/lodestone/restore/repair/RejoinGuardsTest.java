@@ -4,6 +4,7 @@ import static io.lodestone.restore.repair.RepairDecision.REJOIN;
 import static io.lodestone.restore.repair.RepairDecision.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.recover.ModelData;
@@ -276,7 +277,7 @@ final class RejoinGuardsTest extends RepairFixture {
         new DataCondition(
             DataCondition.State.SOUND,
             "sound",
-            cluster.id,
+            new ClusterId(cluster.id),
             applied,
             2,
             cluster.memberRows(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.restore.state.StateDirectory;
 import io.lodestone.restore.swap.DataReplacement;
 import java.nio.file.Files;
@@ -39,7 +40,8 @@ final class RepairFilesTest extends RepairFixture {
     if (forScratch) {
       site().createScratch().close();
     } else {
-      DataReplacement unused = site().begin(starting.condition(), cluster.id, "It has rejoined");
+      DataReplacement unused =
+          site().begin(starting.condition(), new ClusterId(cluster.id), "It has rejoined");
     }
     assertThat(Files.getPosixFilePermissions(machine.disk.path("/var/lib")))
         .contains(PosixFilePermission.OTHERS_EXECUTE);

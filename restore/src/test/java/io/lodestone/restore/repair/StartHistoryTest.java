@@ -2,6 +2,7 @@ package io.lodestone.restore.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.restore.repair.StartHistory.Observation;
 import java.util.List;
@@ -14,7 +15,15 @@ final class StartHistoryTest {
 
   private static DataCondition data(long clusterId, long memberId, long lastLogIndex) {
     return new DataCondition(
-        DataCondition.State.SOUND, "", clusterId, 40, 1, List.of(), false, memberId, lastLogIndex);
+        DataCondition.State.SOUND,
+        "",
+        new ClusterId(clusterId),
+        40,
+        1,
+        List.of(),
+        false,
+        memberId,
+        lastLogIndex);
   }
 
   @Test

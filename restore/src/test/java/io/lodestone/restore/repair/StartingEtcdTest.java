@@ -3,6 +3,7 @@ package io.lodestone.restore.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.machine.Machine;
@@ -45,10 +46,10 @@ final class StartingEtcdTest {
     variables.put("ETCD_INITIAL_CLUSTER", MEMBERS);
     assertThat(etcd().wouldJoin(cluster.clusterId(), founder)).isTrue();
     assertThat(etcd().wouldJoin(cluster.clusterId(), 7)).isFalse();
-    assertThat(etcd().wouldJoin(7, founder)).isFalse();
+    assertThat(etcd().wouldJoin(new ClusterId(7), founder)).isFalse();
 
     variables.put("ETCD_INITIAL_CLUSTER_STATE", "existing");
-    assertThat(etcd().wouldJoin(7, 7)).isTrue();
+    assertThat(etcd().wouldJoin(new ClusterId(7), 7)).isTrue();
   }
 
   @Test

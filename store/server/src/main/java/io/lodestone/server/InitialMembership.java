@@ -65,12 +65,14 @@ final class InitialMembership {
    */
   private static long clusterId(ClusterSpec cluster, Path dataDir) throws IOException {
     if (!Files.exists(new DataDirectory(dataDir).engine())) {
-      return cluster.clusterId();
+      return cluster.clusterId().value();
     }
     if (cluster.members().size() == 1) {
       return randomClusterId();
     }
-    return new ClusterSpec(cluster.token() + "/" + digest(dataDir), cluster.members()).clusterId();
+    return new ClusterSpec(cluster.token() + "/" + digest(dataDir), cluster.members())
+        .clusterId()
+        .value();
   }
 
   private static String digest(Path dataDir) throws IOException {

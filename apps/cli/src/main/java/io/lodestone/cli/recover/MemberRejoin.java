@@ -49,7 +49,9 @@ record MemberRejoin(List<String> via) implements RecoverySession.Work {
 
     private static Report describe(Rejoin.Plan plan) {
       Report report =
-          new Report().fact("member", plan.host().member()).fact("clusterId", plan.clusterId());
+          new Report()
+              .fact("member", plan.host().member())
+              .fact("clusterId", plan.clusterId().toString());
       plan.oldId().ifPresent(id -> report.fact("oldMemberId", id));
       return report;
     }

@@ -49,7 +49,7 @@ public final class ReplicaLeaveCommand implements Callable<Ending> {
               (plan, outcome) ->
                   output.print(
                       new Report()
-                          .fact("clusterId", Long.toHexString(plan.cluster().id()))
+                          .fact("clusterId", plan.cluster().id().toString())
                           .fact("removedMember", Long.toHexString(outcome.result()))));
     }
   }

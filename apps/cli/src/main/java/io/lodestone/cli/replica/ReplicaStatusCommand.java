@@ -1,5 +1,6 @@
 package io.lodestone.cli.replica;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
@@ -69,8 +70,8 @@ public final class ReplicaStatusCommand implements Callable<Ending> {
       StatusResponse status = ours.status(ours.endpoints().get(0));
       long applied = status.getHeader().getRevision();
       return new Report()
-          .fact("clusterId", Long.toHexString(status.getHeader().getClusterId()))
-          .fact("sameCluster", status.getHeader().getClusterId() == theirs.clusterId())
+          .fact("clusterId", ClusterId.of(status.getHeader()).toString())
+          .fact("sameCluster", ClusterId.of(status.getHeader()).equals(theirs.clusterId()))
           .fact("appliedRevision", applied)
           .fact("sourceRevision", sourceRevision)
           .fact("lagRevisions", Math.max(0, sourceRevision - applied))

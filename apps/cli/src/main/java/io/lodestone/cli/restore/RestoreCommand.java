@@ -236,7 +236,7 @@ public final class RestoreCommand implements Callable<Ending> {
     if (target.leavesOutMembers()) {
       err.println(
           "hint:  restore the other members with the same options; each must report the cluster id "
-              + Long.toHexString(result.clusterId().orElseThrow()));
+              + result.clusterId().orElseThrow());
     }
   }
 

@@ -135,7 +135,7 @@ final class WrappedKeysetTest {
       EtcdCluster etcd, EtcdConnection cluster, Repository repository, String key)
       throws Exception {
     etcd.etcdctl("put", key, "value");
-    Lineage lineage = new Lineage(cluster.clusterId(), 1);
+    Lineage lineage = new Lineage(cluster.clusterId().value(), 1);
     long revision = cluster.revision();
     await()
         .atMost(PATIENCE)

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Splitter;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
 import io.lodestone.api.Target;
@@ -30,7 +31,7 @@ public record Submission(
   public static String clusterId(Cluster cluster, Parameters parameters) {
     return parameters
         .text(CLUSTER_ID)
-        .or(() -> lastSeen(cluster).map(target -> Long.toHexString(target.id())))
+        .or(() -> lastSeen(cluster).map(target -> target.id().toString()))
         .orElse("");
   }
 
@@ -56,7 +57,7 @@ public record Submission(
             throw RequestException.invalid(
                 "'" + text + "' is not a cluster's id", "use the id on its overview");
           }
-          return new Target.Cluster(Long.parseUnsignedLong(text, 16));
+          return new Target.Cluster(ClusterId.parse(text));
         });
   }
 

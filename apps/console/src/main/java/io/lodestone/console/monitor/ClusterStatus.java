@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import java.time.Instant;
@@ -28,9 +29,9 @@ public record ClusterStatus(
   }
 
   /** The newest revision that a cluster had at some time. */
-  public record Sighting(long clusterId, long revision, Instant at) {
+  public record Sighting(ClusterId clusterId, long revision, Instant at) {
     boolean continues(Sighting earlier) {
-      return clusterId == earlier.clusterId && revision >= earlier.revision;
+      return clusterId.equals(earlier.clusterId) && revision >= earlier.revision;
     }
   }
 

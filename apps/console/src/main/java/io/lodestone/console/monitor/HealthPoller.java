@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
@@ -101,7 +102,7 @@ final class HealthPoller {
         answers()
             .map(StatusResponse::getHeader)
             .max(Comparator.comparingLong(ResponseHeader::getRevision))
-            .map(header -> new Sighting(header.getClusterId(), header.getRevision(), now));
+            .map(header -> new Sighting(ClusterId.of(header), header.getRevision(), now));
     noteBreak(seen);
     noteOutage(seen.isPresent(), now);
     if (seen.isPresent()) {

@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
@@ -44,7 +45,9 @@ final class ReplicaProbe {
           revision,
           source.map(seen -> Math.max(0, seen.revision() - revision)).orElse(0L),
           status.getDbSize(),
-          source.map(seen -> seen.clusterId() == status.getHeader().getClusterId()).orElse(true),
+          source
+              .map(seen -> seen.clusterId().equals(ClusterId.of(status.getHeader())))
+              .orElse(true),
           proof.map(ReplicaProof::revision),
           proof.map(ReplicaProof::at),
           Optional.empty(),

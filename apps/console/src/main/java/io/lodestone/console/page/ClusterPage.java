@@ -49,7 +49,7 @@ public record ClusterPage(
             .toList();
     ClusterSummary summary = cluster.summary();
     return new ClusterPage(
-        cluster.health().lastSeen().map(seen -> Long.toHexString(seen.clusterId())),
+        cluster.health().lastSeen().map(seen -> seen.clusterId().toString()),
         summary,
         RestoreReadiness.of(cluster.backupHealth(), summary.concerns()),
         cluster.health().members(),

@@ -122,7 +122,7 @@ public final class EtcdClusterSource implements RevisionSource {
         new ResumingWatcher(
             connection, options, clock, scratch, spool, polled, side, base, position);
     knownChange.ifPresent(watcher::expect);
-    String name = "cluster-" + Long.toHexString(connection.clusterId());
+    String name = "cluster-" + connection.clusterId();
     ClusterRevisionStream stream =
         new ClusterRevisionStream(scratch, spool, decoder, watcher, side, name, position);
     stream.start();

@@ -69,7 +69,7 @@ public final class PrefixSnapshotSource implements RevisionSource {
           .addKeyValue("revision", base.revision())
           .log("the cluster has no quorum: writes that the responding member lacks are not saved");
     }
-    StreamOrigin origin = new StreamOrigin(connection.clusterId(), base.memberId(), "");
+    StreamOrigin origin = new StreamOrigin(connection.clusterId().value(), base.memberId(), "");
     return new Stream(base, new BaseStart(origin, now, reason, Optional.of(prefix)));
   }
 

@@ -259,7 +259,7 @@ public final class PrefixStream implements RevisionStream {
     base = Optional.of(fetched);
     baseAt = fetched.revision() == wanted ? lastMark : now;
     baseDue = Optional.empty();
-    StreamOrigin origin = new StreamOrigin(connection.clusterId(), fetched.memberId(), "");
+    StreamOrigin origin = new StreamOrigin(connection.clusterId().value(), fetched.memberId(), "");
     ready.add(new BaseStart(origin, baseAt, reason, Optional.of(prefix)));
     ready.add(new Compaction(fetched.revision(), fetched.revision()));
     ready.addAll(fetched.leases());

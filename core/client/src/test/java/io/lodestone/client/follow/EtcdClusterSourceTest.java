@@ -102,7 +102,7 @@ class EtcdClusterSourceTest {
       assertThat(collected.bases.get(0).reason()).isEqualTo(Reason.REQUESTED);
       assertThat(collected.bases.get(0).origin().serverVersion()).isEqualTo(release.version());
       assertThat(collected.bases.get(0).origin().clusterId())
-          .isEqualTo(cluster.connection.clusterId());
+          .isEqualTo(cluster.connection.clusterId().value());
       assertThat(collected.rows.keySet().stream().map(Revision::main).distinct())
           .containsExactlyElementsOf(
               LongStream.rangeClosed(base + 1, collected.complete()).boxed().toList());

@@ -1,5 +1,6 @@
 package io.lodestone.etcdfile.member;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import java.nio.ByteBuffer;
@@ -53,12 +54,12 @@ public record ClusterSpec(String token, List<MemberSpec> members) {
   }
 
   /** First 8 bytes of SHA-1 over all member ids, ascending, 8 bytes each. */
-  public long clusterId() {
+  public ClusterId clusterId() {
     MessageDigest sha1 = sha1();
     for (Member member : membersById()) {
       sha1.update(ByteBuffer.allocate(Long.BYTES).putLong(member.getID()).flip());
     }
-    return firstLong(sha1.digest());
+    return new ClusterId(firstLong(sha1.digest()));
   }
 
   /** All members with their ids, ascending by id as unsigned numbers. */

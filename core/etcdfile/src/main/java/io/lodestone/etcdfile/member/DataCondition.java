@@ -1,5 +1,6 @@
 package io.lodestone.etcdfile.member;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.etcdserverpb.Member;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 public record DataCondition(
     State state,
     String detail,
-    long clusterId,
+    ClusterId clusterId,
     long appliedIndex,
     long revision,
     List<Member> members,
@@ -33,7 +34,7 @@ public record DataCondition(
   public DataCondition(
       State state,
       String detail,
-      long clusterId,
+      ClusterId clusterId,
       long appliedIndex,
       long revision,
       List<Member> members,

@@ -2,6 +2,7 @@ package io.lodestone.etcdfile.member;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
@@ -62,7 +63,7 @@ public final class MemberDataCheck {
 
   private final List<Member> members = new ArrayList<>();
   private String version = "";
-  private long clusterId;
+  private ClusterId clusterId = ClusterId.UNKNOWN;
   private long memberId;
   private long lastLogIndex;
   private long appliedIndex;
@@ -136,7 +137,7 @@ public final class MemberDataCheck {
     if (logFiles.stream().noneMatch(WAL_FILE.asMatchPredicate())) {
       throw unknown(wal + " has files with unknown names");
     }
-    clusterId = LogCheck.clusterIdIn(wal);
+    clusterId = new ClusterId(LogCheck.clusterIdIn(wal));
     readDatabase();
     LogCheck log = full ? LogCheck.ofAllFiles(wal) : LogCheck.ofLastFile(wal);
     memberId = log.memberId();

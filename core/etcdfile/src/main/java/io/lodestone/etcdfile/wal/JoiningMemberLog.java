@@ -1,5 +1,6 @@
 package io.lodestone.etcdfile.wal;
 
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.etcdserverpb.Metadata;
 import io.lodestone.api.walpb.Snapshot;
 import io.lodestone.revisions.files.DurableFiles;
@@ -22,12 +23,13 @@ public final class JoiningMemberLog {
   private JoiningMemberLog() {}
 
   /** Writes the log into an existing, empty directory. When this returns, it is on disk. */
-  public static void write(Path walDirectory, long clusterId, long memberId) throws IOException {
+  public static void write(Path walDirectory, ClusterId clusterId, long memberId)
+      throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     WalWriter wal = new WalWriter(bytes);
     wal.write(
         RecordType.METADATA,
-        Metadata.newBuilder().setNodeID(memberId).setClusterID(clusterId).build());
+        Metadata.newBuilder().setNodeID(memberId).setClusterID(clusterId.value()).build());
     wal.write(RecordType.SNAPSHOT, Snapshot.newBuilder().setIndex(0).setTerm(0).build());
     Files.write(
         PrivateFiles.createFile(walDirectory.resolve(NewClusterLog.WAL_FILE)),

@@ -1,6 +1,7 @@
 package io.lodestone.etcdfile.wal;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.ClusterId;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.Metadata;
 import io.lodestone.api.raftpb.ConfChange;
@@ -33,18 +34,18 @@ public final class NewClusterLog {
 
   public static final String WAL_FILE = "0000000000000000-0000000000000000.wal";
 
-  private final long clusterId;
+  private final ClusterId clusterId;
   private final List<Member> members;
   private final long index;
   private final List<Entry> tail;
 
   /** Takes the members with their ids and peer URLs, sorted by id as unsigned numbers. */
-  public NewClusterLog(long clusterId, List<Member> members) {
+  public NewClusterLog(ClusterId clusterId, List<Member> members) {
     this(clusterId, members, 0);
   }
 
   /** The same with the snapshot at {@code index}, if that is above the number of members. */
-  NewClusterLog(long clusterId, List<Member> members, long index) {
+  NewClusterLog(ClusterId clusterId, List<Member> members, long index) {
     this(clusterId, members, index, List.of());
   }
 
@@ -54,7 +55,7 @@ public final class NewClusterLog {
    *
    * @param tail entries without index and term
    */
-  public NewClusterLog(long clusterId, List<Member> members, long index, List<Entry> tail) {
+  public NewClusterLog(ClusterId clusterId, List<Member> members, long index, List<Entry> tail) {
     this.tail = List.copyOf(tail);
     this.index = Math.max(index, members.size());
     this.clusterId = clusterId;
@@ -84,7 +85,7 @@ public final class NewClusterLog {
   private void writeWal(WalWriter wal, long memberId) throws IOException {
     wal.write(
         RecordType.METADATA,
-        Metadata.newBuilder().setNodeID(memberId).setClusterID(clusterId).build());
+        Metadata.newBuilder().setNodeID(memberId).setClusterID(clusterId.value()).build());
     wal.write(RecordType.SNAPSHOT, Snapshot.newBuilder().setIndex(0).setTerm(0).build());
     for (int i = 0; i < members.size(); i++) {
       wal.write(RecordType.ENTRY, additionOf(members.get(i), i + 1));

@@ -39,7 +39,7 @@ class FreshLogGoldenTest {
         .isEqualTo("e6aa04295ed73546");
     assertThat(Long.toHexString(CLUSTER.memberId(CLUSTER.members().get(1))))
         .isEqualTo("ede7ea5a47abdf67");
-    assertThat(Long.toHexString(CLUSTER.clusterId())).isEqualTo("7fc15d07088c74ec");
+    assertThat(CLUSTER.clusterId().toString()).isEqualTo("7fc15d07088c74ec");
   }
 
   @Test

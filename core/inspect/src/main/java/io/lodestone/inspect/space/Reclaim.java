@@ -277,8 +277,7 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
     if (tail.isEmpty() || tail.get().revision() > cluster.revision()) {
       throw new LodestoneException(
               tail.isEmpty()
-                  ? "the repository has no backup of cluster "
-                      + Long.toHexString(cluster.clusterId())
+                  ? "the repository has no backup of cluster " + cluster.clusterId()
                   : "the backup is ahead of the cluster, so it belongs to an earlier history",
               "back up the cluster first, which works during the alarm")
           .remediedBy(ReclaimRemedy.BACK_UP);
