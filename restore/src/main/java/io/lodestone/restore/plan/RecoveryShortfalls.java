@@ -65,6 +65,12 @@ public final class RecoveryShortfalls {
         "to withdraw it, undo again with permission to write to the repository");
   }
 
+  public static Shortfall nodesUnknown(Exception failure) {
+    return new Shortfall(
+        "cannot look for Kubernetes nodes in the backup: " + FailureText.reason(failure),
+        "if 'kubectl get nodes' lacks a node, restart its kubelet");
+  }
+
   public static Shortfall controlPlanesUnknown(Exception failure) {
     return new Shortfall(
         "cannot look for control planes in the backup: " + FailureText.reason(failure),

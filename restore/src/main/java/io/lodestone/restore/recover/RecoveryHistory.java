@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Shortfall;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
@@ -10,9 +11,11 @@ import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.Succession.Cause;
 import io.lodestone.repository.Successions;
+import io.lodestone.restore.machine.kubeadm.LostNodes;
 import io.lodestone.restore.plan.RecoveryPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -130,6 +133,21 @@ public final class RecoveryHistory {
     return read(repository ->
             repository.successions().replacedBy(plan.cluster().clusterId().value()))
         .flatMap(found -> found);
+  }
+
+  /**
+   * Compares the Nodes of a plan's cluster with those of the cluster that it has replaced. Empty
+   * unless both are backed up. Fails if the repository does.
+   */
+  Optional<Shortfall> lostNodes(RecoveryPlan plan, Path spoolDirectory) throws IOException {
+    Repository repository = access.repository();
+    Optional<Lineage> recovered = repository.newest(plan.cluster().clusterId().value());
+    Optional<Lineage> replaced = replacedBy(plan);
+    return recovered.isEmpty() || replaced.isEmpty()
+        ? Optional.empty()
+        : LostNodes.between(
+            repository.contents(replaced.get(), spoolDirectory),
+            repository.contents(recovered.get(), spoolDirectory));
   }
 
   /** Records the revision at which a plan's cluster starts, so that a later one starts above it. */

@@ -105,6 +105,9 @@ final class RecoveryRun {
     }
     RecoveryOutcome protection = new BackupResumption(hosts, options, planned, copy).run();
     shortfalls.addAll(protection.shortfalls());
+    if (protection.backup() == RecoveryOutcome.Backup.RESUMED) {
+      checkNodes(source.history().orElseThrow(), planned.plan());
+    }
     return new Recovery.Result(members, new RecoveryOutcome(protection.backup(), shortfalls));
   }
 
@@ -114,6 +117,14 @@ final class RecoveryRun {
           ControlPlaneAdvice.of(overview, options.source, options.map).shortfalls(overview));
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       shortfalls.add(RecoveryShortfalls.controlPlanesUnknown(e));
+    }
+  }
+
+  private void checkNodes(RecoveryHistory history, RecoveryPlan plan) {
+    try {
+      history.lostNodes(plan, options.temporary).ifPresent(shortfalls::add);
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      shortfalls.add(RecoveryShortfalls.nodesUnknown(e));
     }
   }
 

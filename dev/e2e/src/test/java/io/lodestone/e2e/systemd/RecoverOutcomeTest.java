@@ -71,6 +71,22 @@ final class RecoverOutcomeTest {
   }
 
   @Test
+  void namesNodeThatJoinedAfterPointUntilItRegistersAgain() throws Exception {
+    String nodes = "/registry/minions/";
+    machine.run(ETCDCTL + "put " + nodes + "early written"); // This is revision 3.
+    awaitBackupOf(nodes + "late");
+    String recover = "recover --yes --replace-running --at 3";
+
+    assertThat(run(machine, recover, 3))
+        .containsPattern("(?m)joined after this point: late$")
+        .contains("systemctl restart kubelet");
+
+    machine.run(ETCDCTL + "del " + nodes + "early");
+    awaitBackupOf(nodes + "late");
+    assertThat(run(machine, recover, 0)).doesNotContain("kubelet");
+  }
+
+  @Test
   void takesBackupOfLivingOriginalIfThatIsAccepted() throws Exception {
     try (SystemdMachine copy = bareMachine()) {
       assertThat(run(copy, recoverOnBareMachine() + " --accept backup-takeover", 0))
