@@ -86,11 +86,25 @@ public final class KubeadmLab implements AutoCloseable {
   public static boolean isPossible() throws IOException {
     return System.getProperty("user.name").equals("root")
         && System.getProperty("os.arch").equals("amd64")
-        && Files.isWritable(Path.of("/sys/fs/cgroup/memory/tasks"))
+        && canGiveControllers(Path.of("/sys/fs/cgroup"))
         && Files.isExecutable(Path.of("/usr/sbin/debootstrap"))
         && folderOf("kubernetes", "kubeadm").isPresent()
         && folderOf("minio", "minio").isPresent()
         && debianPackage().isPresent();
+  }
+
+  /**
+   * Whether a new cgroup gets the controllers that a kubelet needs. With version 2, the lab relies
+   * on those that the top cgroup hands down already, since it changes no cgroup of the host.
+   */
+  private static boolean canGiveControllers(Path cgroups) throws IOException {
+    Path handedDown = cgroups.resolve("cgroup.subtree_control");
+    if (Files.notExists(handedDown)) {
+      return Files.isWritable(cgroups.resolve("memory/tasks"));
+    }
+    return Files.isWritable(cgroups)
+        && List.of(Files.readString(handedDown).strip().split(" "))
+            .containsAll(List.of("cpu", "memory", "pids"));
   }
 
   /** Returns where Docker's packages are unpacked. An installed Docker does not count. */
