@@ -7,8 +7,6 @@ controlPlaneEndpoint: hub:6443
 encryptionAlgorithm: ECDSA-P256
 networking:
   serviceSubnet: 198.18.0.0/16
-proxy:
-  disabled: true
 dns:
   disabled: true
 etcd:
@@ -27,12 +25,19 @@ controllerManager: &election
     - {name: leader-elect-retry-period, value: 4s}
 scheduler: *election
 ---
+apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+# These settings belong to the host's kernel.
+conntrack:
+  maxPerCore: 0
+oomScoreAdj: 0
+---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 # The host's swap, cgroups and free disk space must not matter.
 failSwapOn: false
 failCgroupV1: false
-cgroupDriver: cgroupfs
+cgroupDriver: systemd
 localStorageCapacityIsolation: false
 imageGCHighThresholdPercent: 100
 evictionHard:

@@ -2,6 +2,7 @@ package io.lodestone.e2e.kubeadm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.ShellWords;
 import io.lodestone.e2e.lab.KubeadmLab;
@@ -86,6 +87,12 @@ final class KubeadmCluster {
                 .formatted(name));
   }
 
+  /** Returns a time up to which everything is backed up. */
+  String backedUpTime() throws IOException, InterruptedException {
+    assertWriteReachesBackup();
+    return first().query("date -u +%FT%T.%NZ");
+  }
+
   /**
    * Checks that no write is lost, all members vote, all nodes are Ready and run a new pod, and the
    * backup goes on.
@@ -123,24 +130,26 @@ final class KubeadmCluster {
     first().followGuide("lodestone status");
   }
 
-  /** Checks that all nodes are Ready, and that each runs a new pod. */
+  /** Checks that all nodes are Ready, and that each runs a new pod and reaches a new Service. */
   void assertPodsRun() throws IOException, InterruptedException {
-    String probe = "probe-" + probes++;
-    int count = nodes.size() + workers.size();
-    first()
-        .run(
-            "sed s/NAME/"
-                + probe
-                + "/ /usr/lib/lab/files/probe.yaml | kubectl create --validate=false -f -");
-    first()
-        .run(
-            "kubectl wait daemonset/"
-                + probe
-                + " --for 'jsonpath={.status.numberReady}="
-                + count
-                + "' --timeout 5m || { kubectl get nodes,pods -A -o wide; false; }");
+    ProbeService probe = createService("probe-" + probes++);
     assertThat(first().run("kubectl wait nodes --all --for condition=Ready --timeout 2m").lines())
-        .hasSize(count);
-    first().run("kubectl delete daemonset/" + probe);
+        .hasSameSizeAs(allNodes());
+    probe.assertAnswersOn(allNodes());
+    probe.delete();
+  }
+
+  /** Creates a Service, and waits until each node runs a pod of it. */
+  ProbeService createService(String name) throws IOException, InterruptedException {
+    return ProbeService.create(first(), name, allNodes().size());
+  }
+
+  /** Returns the control planes and the workers. */
+  List<LabMachine> allNodes() throws IOException {
+    List<LabMachine> all = new ArrayList<>();
+    for (String name : Iterables.concat(nodes, workers)) {
+      all.add(lab.machine(name));
+    }
+    return all;
   }
 }

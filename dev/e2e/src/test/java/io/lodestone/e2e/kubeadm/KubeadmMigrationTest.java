@@ -58,17 +58,15 @@ final class KubeadmMigrationTest {
     lab = new KubeadmLab(EtcdRelease.of("3.5"), "migration");
     cluster = new KubeadmCluster(lab);
     cp1 = lab.machine("cp1");
-    cp1.run(
-        "sed s/NAME/workload/ /usr/lib/lab/files/probe.yaml | kubectl create --validate=false -f -");
+    ProbeService workload = cluster.createService("workload");
     for (String name : NEW) {
       lab.addEtcdMachine(name, true);
     }
-    cp1.run(
-        "kubectl wait daemonset/workload --for 'jsonpath={.status.numberReady}=3' --timeout 5m");
 
     rollBack();
     killAndResume();
     recover();
+    workload.assertAnswersOn(cluster.allNodes());
 
     assertThat(writers)
         .allSatisfy(

@@ -64,12 +64,6 @@ final class KubeadmSequenceTest {
     lab.close();
   }
 
-  /** Returns a time up to which everything is backed up. */
-  private String backedUpTime() throws Exception {
-    cluster.assertWriteReachesBackup();
-    return cp1.query("date -u +%FT%T.%NZ");
-  }
-
   private void onControlPlanes(String line) throws Exception {
     for (String node : cluster.nodes()) {
       lab.machine(node).run(line);
@@ -79,7 +73,7 @@ final class KubeadmSequenceTest {
   @Test
   @Order(1)
   void runsPodsAndKeepsOneHistoryAfterUndo() throws Exception {
-    String point = backedUpTime();
+    String point = cluster.backedUpTime();
     cp1.run("kubectl create configmap after-point");
     cp1.run(ROLL_BACK + " --at " + point);
     cluster.assertPodsRun();
@@ -95,7 +89,7 @@ final class KubeadmSequenceTest {
     assertThat(cp1.query("kubectl get configmaps"))
         .contains("after-point")
         .doesNotContain("while-recovered");
-    assertThat(cp1.run(ROLL_BACK + " --dry-run --at " + backedUpTime()))
+    assertThat(cp1.run(ROLL_BACK + " --dry-run --at " + cluster.backedUpTime()))
         .containsPattern("point +revision 4000000");
     assertStatusListsAllLineages();
   }
@@ -117,7 +111,7 @@ final class KubeadmSequenceTest {
   @Test
   @Order(2)
   void rollsBackAcrossRotationOfEncryptionKey() throws Exception {
-    String point = backedUpTime();
+    String point = cluster.backedUpTime();
     String key =
         "{name: second, secret: \"" + cp1.query("head -c 32 /dev/urandom | base64") + "\"}";
     onControlPlanes(
@@ -141,7 +135,7 @@ final class KubeadmSequenceTest {
   @Test
   @Order(3)
   void replacesFilesWhenResumedWithThatOption() throws Exception {
-    String command = ROLL_BACK + " --at " + backedUpTime();
+    String command = ROLL_BACK + " --at " + cluster.backedUpTime();
     String authority = "/etc/kubernetes/pki/front-proxy-ca.crt";
     cp1.run("echo broken >" + authority);
     assertThat(cp1.run("! " + command + " --quorum-timeout 60s"))
