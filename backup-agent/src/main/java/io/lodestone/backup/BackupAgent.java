@@ -5,13 +5,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.backup.RetrySupervisor.Restarts;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.FencedException;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
-import io.lodestone.repository.TakeoverTimeout;
-import io.lodestone.repository.WriterSettings;
-import io.lodestone.repository.WriterSilence;
-import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.DiskReserveException;
 import java.io.IOException;
@@ -54,75 +48,6 @@ public final class BackupAgent {
 
   BackupAgent(AgentSetup setup) {
     this.setup = setup;
-  }
-
-  /**
-   * @param connection to the cluster that {@code cluster} describes; the caller closes it
-   * @param holder names this agent to other agents
-   * @param writing how the repository is written
-   * @deprecated use {@link Backup#of}
-   */
-  @Deprecated
-  public BackupAgent(
-      EtcdConnection connection,
-      RevisionSource cluster,
-      Repository repository,
-      WriterIdentity holder,
-      TakeoverTimeout timeout,
-      FlushPolicy policy,
-      WriterSettings writing,
-      AgentListener listener) {
-    this(
-        connection,
-        cluster,
-        Optional.empty(),
-        repository,
-        holder,
-        timeout,
-        policy,
-        writing,
-        listener);
-  }
-
-  /**
-   * Makes an agent that backs up only the keys below a prefix.
-   *
-   * @param prefix the prefix of all keys that {@code cluster} describes; empty for a complete
-   *     cluster
-   * @deprecated use {@link Backup#of} and {@link Backup#prefix(ByteString)}
-   */
-  @Deprecated
-  public BackupAgent(
-      EtcdConnection connection,
-      RevisionSource cluster,
-      Optional<ByteString> prefix,
-      Repository repository,
-      WriterIdentity holder,
-      TakeoverTimeout timeout,
-      FlushPolicy policy,
-      WriterSettings writing,
-      AgentListener listener) {
-    this(
-        new AgentSetup(
-            new AgentSetup.Source(
-                connection,
-                prefix,
-                cluster,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()),
-            new AgentSetup.Owner(Optional.empty(), connection.endpoints(), /* confirmed= */ false),
-            new AgentSetup.Target(
-                repository,
-                holder,
-                timeout,
-                new WriterSilence(timeout),
-                policy,
-                writing,
-                Double.POSITIVE_INFINITY),
-            AgentSetup.Duties.NONE,
-            listener));
   }
 
   /**

@@ -83,10 +83,7 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
 
   @Override
   public ReplicaResponse status() {
-    return promoted.orElseGet(source::status).toBuilder()
-        .setRevision(served.revision())
-        .setCanDropLeasedKeys(true)
-        .build();
+    return promoted.orElseGet(source::status).toBuilder().setRevision(served.revision()).build();
   }
 
   @Override

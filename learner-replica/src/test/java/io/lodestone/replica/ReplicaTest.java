@@ -26,6 +26,8 @@ import io.lodestone.api.v3lockpb.LockRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
+import io.lodestone.compare.ClusterComparison;
+import io.lodestone.compare.ComparisonResult;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
@@ -647,24 +649,23 @@ final class ReplicaTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the front of ClusterComparison
-  void aComparisonProvesEquality() throws Exception {
+  void provesEqualReplicaByHashKv() throws Exception {
     try (EtcdCluster cluster = stock("3.5", 1);
         EtcdConnection source = Keyspaces.connect(cluster.endpoints());
         RunningReplica replica =
             RunningReplica.start(cluster.endpoints(), dataDir())
                 .awaitRevision(put(source, "k", "v"))) {
-      ReplicaComparison.Outcome outcome =
-          new ReplicaComparison(source, replica.client(), folder.resolve("equal")).compare();
+      ComparisonResult outcome =
+          ClusterComparison.ofReplica(source, replica.client(), folder.resolve("equal"))
+              .newestKeys();
       assertThat(outcome.equal()).isTrue();
-      assertThat(outcome.proof()).isEqualTo(ReplicaComparison.Proof.HASH_KV);
-      assertThat(outcome.revision()).isEqualTo(source.revision());
+      assertThat(outcome.proof()).isEqualTo(ComparisonResult.Proof.HASH_KV);
+      assertThat(outcome.lastRevision()).isEqualTo(source.revision());
     }
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the front of ClusterComparison
-  void aComparisonNamesTheKeysThatDiffer() throws Exception {
+  void namesKeysThatDiffer() throws Exception {
     try (EmbeddedStore one = EmbeddedStore.builder().start();
         EmbeddedStore other = EmbeddedStore.builder().start();
         EtcdConnection left = Keyspaces.connect(List.of(one.target()));
@@ -673,17 +674,16 @@ final class ReplicaTest {
         put(left, "k" + i, "v");
         put(right, "k" + i, i == 7 ? "w" : "v");
       }
-      ReplicaComparison.Outcome outcome =
-          new ReplicaComparison(left, right, Files.createDirectories(folder.resolve("work")))
-              .compare();
-      assertThat(outcome.proof()).isEqualTo(ReplicaComparison.Proof.DIGEST);
+      ComparisonResult outcome =
+          ClusterComparison.ofReplica(left, right, Files.createDirectories(folder.resolve("work")))
+              .newestKeys();
+      assertThat(outcome.proof()).isEqualTo(ComparisonResult.Proof.DIGEST);
       assertThat(outcome.keys()).containsExactly(ByteString.copyFromUtf8("k7"));
     }
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the front of ClusterComparison
-  void aSideThatHoldsMoreThanTheOtherDiffers() throws Exception {
+  void reportsKeyThatOnlyOneSideHas() throws Exception {
     try (EmbeddedStore one = EmbeddedStore.builder().start();
         EmbeddedStore other = EmbeddedStore.builder().start();
         EtcdConnection fewer = Keyspaces.connect(List.of(one.target()));
@@ -692,10 +692,11 @@ final class ReplicaTest {
       put(more, "k", "v");
       put(more, "x", "v");
       Path work = Files.createDirectories(folder.resolve("work"));
-      for (ReplicaComparison comparison :
+      for (ClusterComparison comparison :
           List.of(
-              new ReplicaComparison(fewer, more, work), new ReplicaComparison(more, fewer, work))) {
-        assertThat(comparison.compare().keys()).containsExactly(ByteString.copyFromUtf8("x"));
+              ClusterComparison.ofReplica(fewer, more, work),
+              ClusterComparison.ofReplica(more, fewer, work))) {
+        assertThat(comparison.newestKeys().keys()).containsExactly(ByteString.copyFromUtf8("x"));
       }
     }
   }

@@ -60,57 +60,6 @@ public record MigrationReport(
     leftToDo = List.copyOf(leftToDo);
   }
 
-  /** A report of a migration that changes no machines. */
-  public MigrationReport(
-      MigrationState state,
-      List<PhaseTime> phases,
-      OptionalLong writersWaitedMillis,
-      OptionalLong rehearsedMillis,
-      Optional<String> proof,
-      Optional<String> lastFailure,
-      OptionalLong rollbackWaitedMillis,
-      OptionalLong rollbackReplayMillis,
-      Optional<String> lastRefusal,
-      boolean sameCluster,
-      boolean sourceRetired) {
-    this(
-        state,
-        phases,
-        writersWaitedMillis,
-        rehearsedMillis,
-        proof,
-        lastFailure,
-        rollbackWaitedMillis,
-        rollbackReplayMillis,
-        lastRefusal,
-        sameCluster,
-        sourceRetired,
-        false,
-        List.of());
-  }
-
-  /** A report of a move to a new cluster, without a rollback. */
-  public MigrationReport(
-      MigrationState state,
-      List<PhaseTime> phases,
-      OptionalLong writersWaitedMillis,
-      OptionalLong rehearsedMillis,
-      Optional<String> proof,
-      Optional<String> lastFailure) {
-    this(
-        state,
-        phases,
-        writersWaitedMillis,
-        rehearsedMillis,
-        proof,
-        lastFailure,
-        OptionalLong.empty(),
-        OptionalLong.empty(),
-        Optional.empty(),
-        false,
-        false);
-  }
-
   /**
    * A phase, when it began and how long it took; the last one lasts until the journal's last entry.
    */

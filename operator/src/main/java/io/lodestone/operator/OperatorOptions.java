@@ -25,14 +25,4 @@ public record OperatorOptions(
   public OperatorOptions {
     namespaces = Set.copyOf(namespaces);
   }
-
-  /** Options by which no namespace may use the operator's identity. */
-  public OperatorOptions(
-      Set<String> namespaces,
-      Path podTemplate,
-      Optional<InetSocketAddress> listen,
-      Path spoolDirectory,
-      Path secretsDirectory) {
-    this(namespaces, podTemplate, listen, spoolDirectory, secretsDirectory, WorkloadIdentity.NONE);
-  }
 }

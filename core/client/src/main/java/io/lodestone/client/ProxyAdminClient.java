@@ -46,10 +46,6 @@ public final class ProxyAdminClient implements AutoCloseable {
     adminToken.ifPresent(token -> headers.put(TOKEN, token.getBytes(UTF_8)));
   }
 
-  public Endpoint endpoint() {
-    return proxy;
-  }
-
   /** Who has done what since the proxy began; empty if the server is no proxy. Needs no token. */
   public Optional<TrafficResponse> traffic() {
     try {

@@ -60,11 +60,7 @@ public final class ReplicaControl {
    *     dropped
    */
   public record Promotion(
-      ReplicaState state, List<String> answering, Optional<HolderChanges> holderChanges) {
-    public Promotion(ReplicaState state, List<String> answering) {
-      this(state, answering, Optional.empty());
-    }
-  }
+      ReplicaState state, List<String> answering, Optional<HolderChanges> holderChanges) {}
 
   /** Talks to the first endpoint of {@code replica}, which the caller closes. */
   public ReplicaControl(EtcdConnection replica) {
@@ -90,7 +86,7 @@ public final class ReplicaControl {
     return new Target.Named("replica", endpoint.toString());
   }
 
-  /** Returns the state; empty if the server is no replica, or one of an older release. */
+  /** Returns the state; empty if the server is no replica. */
   public Optional<ReplicaState> status() {
     return askStatus().map(ReplicaState::of);
   }
@@ -140,22 +136,14 @@ public final class ReplicaControl {
 
   /**
    * Returns the leased keys whose holder changed after the revision that a promotion would keep.
-   * Only a paused standby has any. Empty if it cannot read the later backup within {@code budget},
-   * or is of an older release.
+   * Only a paused standby has any. Empty if it cannot read the later backup within {@code budget}.
    */
   public Optional<HolderChanges> holderChanges(Duration budget) {
     CompareHoldersRequest request =
         CompareHoldersRequest.newBuilder().setBudgetMillis(budget.toMillis()).build();
-    try {
-      return holderChangesOf(
-          replica.ask(
-              endpoint, ReplicaAdminGrpc.getCompareHoldersMethod(), request, LONGEST_COMMAND));
-    } catch (LodestoneException e) {
-      if (CallFailures.isUnimplemented(e)) {
-        return askStatus().flatMap(ReplicaControl::holderChangesOf);
-      }
-      throw e;
-    }
+    return holderChangesOf(
+        replica.ask(
+            endpoint, ReplicaAdminGrpc.getCompareHoldersMethod(), request, LONGEST_COMMAND));
   }
 
   private static Optional<HolderChanges> holderChangesOf(ReplicaResponse response) {
@@ -213,11 +201,6 @@ public final class ReplicaControl {
 
   private Promotion promote(long bump, boolean force, List<String> answering)
       throws InterruptedException {
-    if (dropLeasedKeys && askStatus().filter(told -> !told.getCanDropLeasedKeys()).isPresent()) {
-      throw new LodestoneException(
-          endpoint + " runs an older release, which cannot drop leased keys",
-          "restart it with this release; it keeps its copy and its pause");
-    }
     ReplicaResponse response =
         command(
             ReplicaAdminGrpc.getPromoteMethod(),

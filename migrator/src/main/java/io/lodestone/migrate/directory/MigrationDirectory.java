@@ -264,11 +264,6 @@ public final class MigrationDirectory {
         : List.of(String.join("; ", risks) + "; resume the migration now");
   }
 
-  /** Whether a rollback began to fence the destination, and no run has completed or undone it. */
-  public boolean hasInterruptedRollback() throws IOException {
-    return Position.of(entriesIfBegun()).stage() == Stage.ROLLING_BACK;
-  }
-
   /** Whether the migration was rolled back, and clients may still use the destination. */
   public boolean awaitsReturn() throws IOException {
     return Position.of(entriesIfBegun()).stage().awaitsReturn();

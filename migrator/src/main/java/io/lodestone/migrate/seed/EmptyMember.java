@@ -33,12 +33,6 @@ public record EmptyMember(List<SideState> auth) {
     auth = List.copyOf(auth);
   }
 
-  /** Reads the member's database and log. Returns nothing if it has keys. */
-  public static Optional<EmptyMember> read(Path dataDirectory)
-      throws IOException, InterruptedException {
-    return read(dataDirectory, Optional.empty());
-  }
-
   /** The same for a member that may have a {@code --wal-dir}. */
   public static Optional<EmptyMember> read(Path dataDirectory, Optional<Path> walDirectory)
       throws IOException, InterruptedException {

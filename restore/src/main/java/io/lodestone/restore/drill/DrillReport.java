@@ -66,27 +66,6 @@ public record DrillReport(
         false);
   }
 
-  /** A report without violations, of a drill without stock etcd. */
-  public DrillReport(
-      TransferReport transfer,
-      HashKv hash,
-      HashKv memberHash,
-      List<ByteString> differing,
-      boolean sideStateEqual,
-      Optional<CapturedHash> captured,
-      Optional<SourceAnswer> source) {
-    this(
-        transfer,
-        hash,
-        memberHash,
-        differing,
-        sideStateEqual,
-        captured,
-        source,
-        List.of(),
-        Optional.empty());
-  }
-
   DrillReport withViolations(List<String> more) {
     return new DrillReport(
         transfer,

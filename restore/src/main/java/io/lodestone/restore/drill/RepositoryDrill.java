@@ -74,10 +74,6 @@ public final class RepositoryDrill {
       voters = List.copyOf(voters);
     }
 
-    public Outcome(DrillReport report, long bytes) {
-      this(report, bytes, List.of());
-    }
-
     public Outcome(DrillReport report, long bytes, List<MemberSpec> voters) {
       this(report, bytes, voters, 0);
     }

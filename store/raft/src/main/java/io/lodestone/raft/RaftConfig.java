@@ -74,26 +74,6 @@ public record RaftConfig(
     }
   }
 
-  /** With etcd's own times and counts, without TLS. */
-  public static RaftConfig of(
-      long clusterId, long memberId, Start start, List<Peer> peers, Path directory) {
-    Peer self = peers.stream().filter(peer -> peer.id() == memberId).findFirst().orElseThrow();
-    return new RaftConfig(
-        clusterId,
-        memberId,
-        start,
-        peers,
-        self.host(),
-        self.port(),
-        directory,
-        DEFAULT_HEARTBEAT,
-        DEFAULT_ELECTION,
-        requestTimeout(DEFAULT_ELECTION),
-        DEFAULT_SNAPSHOT_COUNT,
-        DEFAULT_CATCH_UP_COMMANDS,
-        Optional.empty());
-  }
-
   /** etcd's request timeout: 5 s for the disks, and the time of two elections. */
   public static Duration requestTimeout(Duration election) {
     return Duration.ofSeconds(5).plus(election.multipliedBy(2));

@@ -34,7 +34,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Option;
 
 /**
  * Implements {@code migrate status}, which shows the state of a migration. It reads the migration's
@@ -60,10 +59,6 @@ public final class MigrateStatusCommand implements Callable<Ending> {
               .filter(any -> Files.notExists(MigrationBuilder.DEFAULT_DIRECTORY)));
 
   @Mixin private final OutputOption output = new OutputOption();
-
-  @Option(names = "--cutover-when-steady", hidden = true, description = "has no effect here")
-  @SuppressWarnings("UnusedVariable") // accepted like the other options of migrate run
-  private boolean cutover;
 
   @Override
   public Ending call() throws IOException, InterruptedException {

@@ -2,8 +2,6 @@ package io.lodestone.cli.option;
 
 import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
-import io.lodestone.cli.output.Questions;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,14 +27,6 @@ public final class AcceptOption {
   /** Returns what the command line accepts. */
   public Consent consent() {
     return new Consent(Set.copyOf(kinds));
-  }
-
-  /**
-   * Returns a consent that covers all harms of a plan. Asks about those that the command line does
-   * not accept, and refuses them if nobody can be asked.
-   */
-  public Consent consentTo(List<Harm> harms, Questions questions) throws IOException {
-    return questions.accept(harms, consent());
   }
 
   static final class Label implements ITypeConverter<Harm.Kind> {

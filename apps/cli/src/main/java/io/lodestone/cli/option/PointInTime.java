@@ -11,10 +11,6 @@ import java.util.function.Function;
  */
 public record PointInTime(RecoveryTarget target) {
 
-  public PointInTime(long revision, Optional<Instant> time) {
-    this(time.map(RecoveryTarget::of).orElseGet(() -> RecoveryTarget.of(revision)));
-  }
-
   /** See {@link RecoveryTarget#parse}. */
   public static PointInTime parse(String text, Function<String, Instant> times) {
     return new PointInTime(RecoveryTarget.parse(text, times));

@@ -70,14 +70,6 @@ public record ClusterConfig(
           Optional.empty(),
           VerdictLimits.DEFAULT);
     }
-
-    public BackupConfig(
-        RepositorySettings repository,
-        Optional<String> keyset,
-        Optional<ByteString> prefix,
-        Optional<RetentionPolicy> keep) {
-      this(repository, keyset, prefix, keep, UnaryOperator.identity());
-    }
   }
 
   /** A migration away from the cluster, and the file that {@code migrate --config} takes for it. */

@@ -220,10 +220,6 @@ public record ChangesPage(
         : change;
   }
 
-  public long total() {
-    return added + changed + deleted;
-  }
-
   public long count(KeyChange.Kind kind) {
     return switch (kind) {
       case ADDED -> added;

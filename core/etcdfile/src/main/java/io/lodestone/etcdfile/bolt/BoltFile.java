@@ -97,11 +97,6 @@ public final class BoltFile implements AutoCloseable {
     return meta.pages() * meta.pageSize();
   }
 
-  /** The file's bytes, trailer included. */
-  public long sizeBytes() {
-    return file.size();
-  }
-
   /** Whether the file ends with the SHA-256 that etcd appends to a snapshot. */
   public boolean hasTrailer() {
     return file.size() % TRAILER_ALIGNMENT == TRAILER_BYTES;

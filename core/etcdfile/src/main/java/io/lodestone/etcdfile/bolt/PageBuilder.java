@@ -56,10 +56,6 @@ final class PageBuilder {
     return keys.size();
   }
 
-  boolean isEmpty() {
-    return keys.isEmpty();
-  }
-
   ByteString firstKey() {
     return keys.get(0);
   }

@@ -3,7 +3,6 @@ package io.lodestone.kubernetes.resource;
 import io.lodestone.api.KeyRange;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * An {@link ObjectQuery} whose types were looked up: the objects that match any pattern. Immutable.
@@ -40,11 +39,6 @@ public record ObjectSelection(List<ObjectPattern> patterns, LabelSelector select
           && (namespace.isEmpty() || namespace.equals(object.namespace()))
           && (name.isEmpty() || name.equals(object.name()));
     }
-  }
-
-  /** This selection with more patterns. */
-  public ObjectSelection and(List<ObjectPattern> more) {
-    return new ObjectSelection(Stream.concat(patterns.stream(), more.stream()).toList(), selector);
   }
 
   /** The objects that are named one by one. */

@@ -28,14 +28,6 @@ public final class ServerMetrics {
   private final LongAdder unhealthy = new LongAdder();
 
   /**
-   * Creates the metrics of a server that does not communicate with other members. {@code extensive}
-   * is as in the other constructor.
-   */
-  ServerMetrics(boolean extensive) {
-    this(extensive, new MemberMetrics());
-  }
-
-  /**
    * @param extensive whether gRPC calls are timed as well
    * @param members the member's metrics, which are printed as well, and exist longer
    */

@@ -176,10 +176,6 @@ public record InstalledRepair(Machine machine, String etcdUnit) {
     }
     Path launcher = machine.resolve(unit.command().get(subcommand - 1)).toRealPath();
     Path lib = launcher.resolveSibling("lib");
-    if (Files.isDirectory(lib.resolve("jvm")) && Files.notExists(lib.resolve(RepairUnit.GUARD))) {
-      throw reinstall(
-          launcher + " is an earlier build, which does not tell its own failure from damaged data");
-    }
     Path java = Path.of(unit.environment().getOrDefault("JAVA_HOME", "/usr"), "bin", "java");
     List<FileTime> modified = new ArrayList<>();
     for (Path file : List.of(launcher, lib, java)) {
