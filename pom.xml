@@ -36,7 +36,6 @@
     <module>core/repository</module>
     <module>core/kubernetes</module>
     <module>core/machines</module>
-    <module>store/conformance</module>
     <module>restore</module>
     <module>apps/ctl</module>
     <module>migrator</module>
@@ -50,6 +49,7 @@
     <module>packaging</module>
     <module>apps/cli</module>
     <module>operator/e2e</module>
+    <module>dev/conformance</module>
     <module>dev/e2e</module>
     <module>dev/bench</module>
     <module>dev/testkit/relocated/peers</module>

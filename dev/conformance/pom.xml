@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>lodestone-store-conformance</artifactId>
-  <name>Lodestone store/conformance</name>
+  <name>Lodestone dev/conformance</name>
   <description>Compares an etcd v3 server with stock etcd 3.5 from the outside: requests, etcdctl, the gateway. Tests only.</description>
 
   <properties>
