@@ -28,7 +28,7 @@ record AgentSetup(
     Source source, Owner owner, Target target, Duties duties, AgentListener listener) {
 
   Ownership ownership() {
-    return target.repository().ownership(owner.cluster(), source.connection()::range);
+    return new Ownership(target.repository(), owner.cluster(), source.connection()::range);
   }
 
   /**

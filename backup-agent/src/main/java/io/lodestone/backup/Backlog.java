@@ -239,7 +239,7 @@ public final class Backlog implements AutoCloseable {
     }
     Optional<Lineage> newest = repository.newest(journal.get().lineage().clusterId());
     Optional<ResumePosition> position =
-        newest.isPresent() ? repository.lastPosition(newest.get()) : Optional.empty();
+        newest.isPresent() ? ResumePosition.last(repository.log(newest.get())) : Optional.empty();
     Optional<Instant> time = position.flatMap(ResumePosition::end).map(ResumePosition.End::at);
     if (logTimeAtStandby.isEmpty()) {
       logTimeAtStandby = time;

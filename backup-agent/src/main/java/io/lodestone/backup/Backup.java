@@ -29,6 +29,7 @@ import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.TakeoverTimeout;
@@ -440,7 +441,7 @@ public final class Backup implements Operation<Plan, BackupReport> {
       throws IOException {
     List<Shortfall> doubts = new ArrayList<>(disputes(repository, report.lineage()));
     if (report.bases() > 0) {
-      repository.verdict(report.lineage()).findings().stream()
+      BackupVerdict.read(repository, report.lineage()).findings().stream()
           .filter(finding -> finding.kind() == BackupVerdict.Kind.DATA_LOST)
           .forEach(loss -> doubts.add(new Shortfall(loss.text(), loss.hint(), loss.remedies())));
     }
@@ -449,7 +450,7 @@ public final class Backup implements Operation<Plan, BackupReport> {
 
   private static List<Shortfall> disputes(Repository repository, Lineage lineage)
       throws IOException {
-    return repository.memberChecks(lineage).read().open().isEmpty()
+    return new MemberChecks(repository.log(lineage)).read().open().isEmpty()
         ? List.of()
         : List.of(
             new Shortfall(

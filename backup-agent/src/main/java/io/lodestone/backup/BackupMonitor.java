@@ -10,8 +10,11 @@ import io.lodestone.repository.BackupVerdict.Finding;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.LockRenewal;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -109,7 +112,8 @@ final class BackupMonitor implements AutoCloseable {
     thread.execute(
         () -> {
           if (watched.filter(known -> known.lineage.equals(lineage)).isEmpty()) {
-            watched = Optional.of(new Watched(lineage, repository.audit(lineage, clock)));
+            watched =
+                Optional.of(new Watched(lineage, new BackupAudit(repository, lineage, clock)));
           }
           // Also at a start, since the last agent may have died directly after its base.
           locksNeedRenewal = true;
@@ -206,7 +210,7 @@ final class BackupMonitor implements AutoCloseable {
           "new object locks",
           LOG::warn,
           () -> {
-            repository.renewLocks(lineage.lineage);
+            new LockRenewal(repository.log(lineage.lineage)).run();
             locksNeedRenewal = false;
           });
     }
@@ -218,9 +222,10 @@ final class BackupMonitor implements AutoCloseable {
 
   private void recordOrigin(Watched lineage) throws IOException {
     try {
-      lineage.hasOrigin = lineage.hasOrigin || repository.recordOrigin(lineage.lineage, source);
+      lineage.hasOrigin =
+          lineage.hasOrigin || OriginFinder.record(repository, lineage.lineage, source);
     } catch (LodestoneException e) {
-      repository.recordDamage(lineage.lineage, Damage.orRethrow(e));
+      repository.damage().record(repository.log(lineage.lineage), Damage.orRethrow(e));
     }
   }
 
@@ -237,7 +242,7 @@ final class BackupMonitor implements AutoCloseable {
           LOG::warn,
           () ->
               lineage.isCurrent =
-                  repository.successions().recordObserved(lineage.lineage, clock.instant()));
+                  new Successions(repository).recordObserved(lineage.lineage, clock.instant()));
     }
   }
 

@@ -10,6 +10,8 @@ import io.lodestone.client.UnavailableException;
 import io.lodestone.client.UserGrants;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -95,7 +97,7 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
   static Optional<RevisionRecord> lastChange(
       Repository repository, Lineage lineage, long revision) {
     try {
-      return repository.lastChange(lineage, revision);
+      return SelectedRows.lastChange(repository.log(lineage), revision);
     } catch (IOException | LodestoneException e) {
       // A damaged log must not keep the agent from taking the base that heals it.
       LOG.atWarn()
@@ -113,7 +115,7 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
       throws IOException, InterruptedException {
     List<SideState> known = new ArrayList<>();
     try (RevisionStream base =
-        repository.source(lineage).withoutDetours().openAtBase(Reason.INITIAL)) {
+        new RepositorySource(repository, lineage).withoutDetours().openAtBase(Reason.INITIAL)) {
       StreamItem item = base.next();
       while (item instanceof BaseStart || item instanceof SideState) {
         if (item instanceof SideState state && !(state instanceof LeaseState)) {

@@ -46,7 +46,7 @@ final class BaseRequestListener implements AutoCloseable {
   BaseRequestListener(
       Repository repository, Lineage lineage, WriterIdentity agent, AgentRequests backup) {
     this.lineage = lineage;
-    this.requests = repository.baseRequests(lineage.clusterId());
+    this.requests = new BaseRequests(repository.store(), lineage.clusterId());
     this.agent = agent;
     this.backup = backup;
     this.thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("backup-requests"));

@@ -14,6 +14,7 @@ import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.MemberHealth;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.divergence.DivergedMember;
 import io.lodestone.repository.divergence.MemberFindings;
 import java.io.IOException;
@@ -108,7 +109,7 @@ final class MemberGuard implements AutoCloseable {
     this.policy = policy;
     this.clock = clock;
     this.onChange = onChange;
-    MemberChecks checks = repository.memberChecks(lineage);
+    MemberChecks checks = new MemberChecks(repository.log(lineage));
     MemberChecks.State stored = policy.isPresent() ? checks.readState() : MemberChecks.State.NONE;
     this.findings = stored.findings();
     this.scans = new ScanRecorder(checks, stored.pendingScan(), clock);
@@ -149,7 +150,8 @@ final class MemberGuard implements AutoCloseable {
       scanTimeLimit.ifPresent(scans::begin);
     }
     OneShotComparison shortcut =
-        new OneShotComparison(repository.source(lineage).notes(), firstBackup, clock);
+        new OneShotComparison(
+            new RepositorySource(repository, lineage).notes(), firstBackup, clock);
     // A member that was excluded for its index must not come back for its database's hash.
     thread.execute(() -> scanIfDue(Optional.of(shortcut).filter(any -> !hasFindings())));
   }
@@ -215,7 +217,7 @@ final class MemberGuard implements AutoCloseable {
       MemberSurvey survey = surveyPeers().orElseGet(() -> MemberSurvey.of(cluster));
       singleVoter = survey.ids().size() < 2;
       hasLeader = !survey.withLeader().isEmpty();
-      long baseSeq = repository.memberChecks(compared).newestBaseSeq();
+      long baseSeq = new MemberChecks(repository.log(compared)).newestBaseSeq();
       boolean putOff = scan.isEmpty() && enabled && !survey.isHashable(policy.get());
       scanTimeLimit = survey.scanTimeLimit(policy.get());
       if (!putOff) {
@@ -264,7 +266,7 @@ final class MemberGuard implements AutoCloseable {
     List<String> missing = new ArrayList<>(vote.leftOut());
     findings.excluded().forEach(member -> missing.remove(member.id()));
     if (!missing.isEmpty()) {
-      MemberHealth.read(repository.source(lineage).notes())
+      MemberHealth.read(new RepositorySource(repository, lineage).notes())
           .troubled()
           .forEach(member -> missing.remove(member.id()));
     }
@@ -288,7 +290,7 @@ final class MemberGuard implements AutoCloseable {
 
   private void update(UnaryOperator<MemberFindings> change) throws IOException {
     boolean hadFindings = hasFindings();
-    findings = repository.memberChecks(lineage).update(change);
+    findings = new MemberChecks(repository.log(lineage)).update(change);
     if (hadFindings || hasFindings()) {
       onChange.run();
     }
@@ -400,7 +402,7 @@ final class MemberGuard implements AutoCloseable {
   private Optional<ClusterSplit> findSplit() throws IOException {
     return policy.isEmpty()
         ? Optional.empty()
-        : ClusterSplit.find(cluster, repository.source(lineage).notes());
+        : ClusterSplit.find(cluster, new RepositorySource(repository, lineage).notes());
   }
 
   /** Empty unless an excluded member runs alone, and some of its former peers answer. */
@@ -447,7 +449,7 @@ final class MemberGuard implements AutoCloseable {
     MemberFindings known = findings;
     repairing = known.needsBase() ? Optional.of(known.excluded()) : Optional.empty();
     if (known.needsBase()) {
-      repository.memberChecks(lineage).dropSourceHashes(known.open().orElseThrow());
+      new MemberChecks(repository.log(lineage)).dropSourceHashes(known.open().orElseThrow());
     }
     Set<Long> avoided = new HashSet<>(suspects);
     suspects = Set.of();
@@ -486,11 +488,11 @@ final class MemberGuard implements AutoCloseable {
       repairing = Optional.empty();
       if (!in.equals(lineage)) {
         lineage = in;
-        scans.moveTo(repository.memberChecks(in));
+        scans.moveTo(new MemberChecks(repository.log(in)));
         update(none -> findings.forNextTimeline());
       }
       if (repaired) {
-        long baseSeq = repository.memberChecks(in).newestBaseSeq();
+        long baseSeq = new MemberChecks(repository.log(in)).newestBaseSeq();
         update(known -> known.repairedBy(baseSeq));
       }
     }
@@ -501,7 +503,9 @@ final class MemberGuard implements AutoCloseable {
     synchronized (lock) {
       if (!findings.divergences().isEmpty()) {
         OptionalWrites.tryWrite(
-            "the comparison", LOG::warn, repository.memberChecks(lineage)::applySnapshotComparison);
+            "the comparison",
+            LOG::warn,
+            new MemberChecks(repository.log(lineage))::applySnapshotComparison);
       }
     }
     onChange.run();

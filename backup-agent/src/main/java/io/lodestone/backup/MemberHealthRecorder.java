@@ -10,6 +10,7 @@ import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.MemberHealth;
 import io.lodestone.repository.MemberHealth.Trouble;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -90,7 +91,7 @@ final class MemberHealthRecorder implements AutoCloseable {
   }
 
   private void recordIfChanged(Lineage lineage, MemberSurvey survey) throws IOException {
-    LineageNotes notes = repository.source(lineage).notes();
+    LineageNotes notes = new RepositorySource(repository, lineage).notes();
     MemberHealth last = recorded.get(lineage);
     if (last == null) {
       last = MemberHealth.read(notes);

@@ -11,6 +11,7 @@ import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.journal.JournalLocation;
 import java.io.IOException;
 import java.time.Clock;
@@ -113,7 +114,7 @@ final class MemberRecorder implements AutoCloseable {
     if (live.equals(recorded.get(lineage)) || live.stream().allMatch(MemberList.Entry::learner)) {
       return;
     }
-    LineageNotes notes = repository.source(lineage).notes();
+    LineageNotes notes = new RepositorySource(repository, lineage).notes();
     List<MemberList> last = notes.newest(MemberList.SERIES, MemberList.class, 1);
     if (last.isEmpty() || !last.get(0).members().equals(live)) {
       if (hasLostData(lineage)) {
@@ -126,7 +127,7 @@ final class MemberRecorder implements AutoCloseable {
 
   /** A founder that restarts empty has the old cluster id, and lists only itself. */
   private boolean hasLostData(Lineage lineage) throws IOException {
-    long backedUp = repository.tail(lineage).map(LogTail::revision).orElse(0L);
+    long backedUp = LogTail.read(repository.log(lineage)).map(LogTail::revision).orElse(0L);
     return cluster.endpoints().stream().noneMatch(endpoint -> hasReached(endpoint, backedUp));
   }
 

@@ -5,6 +5,7 @@ import io.lodestone.client.V2Probe;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.V2Note;
 import io.lodestone.repository.journal.JournalLocation;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class RecoveryNotes {
       return;
     }
 
-    LineageNotes notes = repository.source(lineage).notes();
+    LineageNotes notes = new RepositorySource(repository, lineage).notes();
     if (journal.isPresent()) {
       journal.get().record(notes);
     }

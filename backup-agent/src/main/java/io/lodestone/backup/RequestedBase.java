@@ -9,6 +9,7 @@ import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class RequestedBase {
   public static BackupReport await(
       Repository repository, long history, RepositoryHeldException held)
       throws IOException, InterruptedException {
-    BaseRequests requests = repository.baseRequests(history);
+    BaseRequests requests = new BaseRequests(repository.store(), history);
     if (!requests.isListening(held.holder())) {
       throw held;
     }
@@ -64,13 +65,13 @@ public final class RequestedBase {
       }
     }
     Lineage lineage = repository.newest(history).orElseThrow(() -> held);
-    List<BaseDescription> bases = repository.describe(lineage).bases();
+    List<BaseDescription> bases = RepositoryDescriber.describe(repository, lineage).bases();
     BaseDescription base = bases.get(bases.size() - 1);
     return new BackupReport(lineage, before.revision(), base.revision(), 0, 0, 1, watch.elapsed());
   }
 
   private static Optional<LogTail> tail(Repository repository, long history) throws IOException {
     Optional<Lineage> newest = repository.newest(history);
-    return newest.isPresent() ? repository.tail(newest.get()) : Optional.empty();
+    return newest.isPresent() ? LogTail.read(repository.log(newest.get())) : Optional.empty();
   }
 }

@@ -4,6 +4,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.SnapshotComparison;
+import io.lodestone.repository.verify.SnapshotComparator;
 import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ final class SnapshotComparisonScheduler implements AutoCloseable {
     Optional<SnapshotComparison> result;
     ONE_AT_A_TIME.acquire();
     try {
-      result = repository.compareWithSnapshot(lineage, directory, clock);
+      result = new SnapshotComparator(repository.log(lineage), directory, clock).compareNewest();
     } finally {
       ONE_AT_A_TIME.release();
     }

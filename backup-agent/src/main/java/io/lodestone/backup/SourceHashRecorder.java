@@ -8,9 +8,11 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.divergence.MemberFindings;
+import io.lodestone.repository.notes.SourceHashes;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
@@ -54,7 +56,7 @@ public final class SourceHashRecorder {
       return Optional.empty();
     }
     Optional<UnavailableException> unreachable = Optional.empty();
-    MemberFindings members = repository.memberChecks(lineage).read();
+    MemberFindings members = new MemberChecks(repository.log(lineage)).read();
     for (Endpoint member : connection.endpoints()) {
       try {
         StatusResponse status = connection.status(member);
@@ -63,7 +65,7 @@ public final class SourceHashRecorder {
         }
         Optional<SourceHash> hash = ask(member, status, members, revision);
         if (hash.isPresent()) {
-          repository.keepSourceHash(lineage, hash.get());
+          new SourceHashes(repository.log(lineage)).keep(hash.get());
         }
         return hash;
       } catch (UnavailableException e) {

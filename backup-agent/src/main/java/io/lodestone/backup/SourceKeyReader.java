@@ -10,6 +10,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.KeyScan;
 import io.lodestone.compare.ScanPace;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.divergence.MemberFindings;
 import io.lodestone.restore.drill.SourceKeys;
@@ -45,7 +46,7 @@ public final class SourceKeyReader implements SourceKeys {
     if (policy.interval().isEmpty()) {
       return Optional.empty();
     }
-    MemberFindings findings = repository.memberChecks(lineage).read();
+    MemberFindings findings = new MemberChecks(repository.log(lineage)).read();
     for (Endpoint endpoint : cluster.endpoints()) {
       try (EtcdConnection member = cluster.alone(endpoint)) {
         StatusResponse status = member.status(endpoint);

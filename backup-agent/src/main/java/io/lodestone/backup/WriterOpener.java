@@ -3,6 +3,7 @@ package io.lodestone.backup;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -11,6 +12,7 @@ import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.WriterSilence;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
 import java.io.IOException;
@@ -68,7 +70,7 @@ record WriterOpener(
     }
     // The recorded verdict costs less, and a standby asks every second. The monitor audits later.
     Optional<BackupVerdict> damaged =
-        damaged(repository.verdict(newest.get())).isPresent()
+        damaged(BackupVerdict.read(repository, newest.get())).isPresent()
             ? audited(newest.get())
             : Optional.empty();
     if (damaged.isPresent()) {
@@ -77,14 +79,14 @@ record WriterOpener(
     try {
       return openNewest(timeout);
     } catch (LodestoneException e) {
-      repository.recordDamage(newest.get(), Damage.orRethrow(e));
+      repository.damage().record(repository.log(newest.get()), Damage.orRethrow(e));
       return openAfter(audited(newest.get()).orElseThrow(() -> e), timeout);
     }
   }
 
   /** A fresh verdict, if it says that the newest point is damaged. Objects may have come back. */
   private Optional<BackupVerdict> audited(Lineage lineage) throws IOException {
-    return damaged(repository.audit(lineage, writing.clock()).run());
+    return damaged(new BackupAudit(repository, lineage, writing.clock()).run());
   }
 
   private static Optional<BackupVerdict> damaged(BackupVerdict verdict) {
@@ -93,13 +95,15 @@ record WriterOpener(
 
   private RepositoryWriter openNewest(TakeoverTimeout timeout) throws IOException {
     return prefix.isEmpty()
-        ? repository.openWriter(clusterId.value(), holder, timeout, writing)
-        : repository.openWriter(clusterId.value(), prefix.get(), holder, timeout, writing);
+        ? Writers.open(repository, clusterId.value(), holder, timeout, writing)
+        : Writers.open(repository, clusterId.value(), prefix.get(), holder, timeout, writing);
   }
 
   private RepositoryWriter openAfter(BackupVerdict damaged, TakeoverTimeout timeout)
       throws IOException {
-    RepositoryWriter writer = repository.openWriterAfter(damaged, prefix, holder, timeout, writing);
+    RepositoryWriter writer =
+        Writers.openAfter(
+            repository, damaged.lineage(), damaged.damage(), prefix, holder, timeout, writing);
     LOG.atWarn()
         .addKeyValue("damagedLineage", damaged.lineage())
         .addKeyValue("reason", damaged.problem().orElseThrow().text())

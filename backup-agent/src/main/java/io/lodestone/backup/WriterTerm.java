@@ -15,6 +15,7 @@ import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.journal.Checkpoint;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
@@ -162,7 +163,7 @@ final class WriterTerm implements AutoCloseable {
       write(restarts);
     } catch (LodestoneException e) {
       Damage damage = Damage.orRethrow(e);
-      repository.recordDamage(writer.lineage(), damage);
+      repository.damage().record(repository.log(writer.lineage()), damage);
       throw new BackupDamagedException(writer.lineage(), damage.message());
     } finally {
       listening.ifPresent(BaseRequestListener::close);
@@ -436,7 +437,9 @@ final class WriterTerm implements AutoCloseable {
     }
     if (failure instanceof LodestoneException known) {
       Damage.of(known)
-          .ifPresent(damage -> repository.recordDamageIfNeeded(writer.lineage(), damage));
+          .ifPresent(
+              damage ->
+                  repository.damage().recordIfNeeded(repository.log(writer.lineage()), damage));
       requestAudit();
     }
   }
@@ -465,7 +468,9 @@ final class WriterTerm implements AutoCloseable {
         new SourceHashRecorder(connection, repository, clock, hashes.maxBytes());
     Optional<Duration> interval = prefix.isEmpty() ? hashes.interval() : Optional.empty();
     Optional<SourceHash> last =
-        interval.isPresent() ? repository.newestSourceHash(writer.lineage()) : Optional.empty();
+        interval.isPresent()
+            ? new SourceHashes(repository.log(writer.lineage())).newestComparable()
+            : Optional.empty();
     Optional<Duration> sinceLast = last.map(hash -> Duration.between(hash.at(), clock.instant()));
     return new SourceHashScheduler(recorder, interval, sinceLast);
   }

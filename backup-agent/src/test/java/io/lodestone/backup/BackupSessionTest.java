@@ -12,6 +12,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
@@ -189,7 +190,8 @@ final class BackupSessionTest {
     try (EtcdConnection unused = EtcdConnection.open(ClientOptions.of("127.0.0.1:1"));
         Repository repository = Repository.openOrCreate(store);
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 CLUSTER,
                 WriterIdentity.here("agent"),
                 TakeoverTimeout.FORCED,

@@ -13,6 +13,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -113,7 +114,8 @@ final class BackupTest {
     BackupReport report = backup().prefix("/tenant/").keyset(keyset.toString()).snapshot().run();
     assertThat(report.records()).isEqualTo(1);
     try (Repository withoutKeys = Repository.open(ObjectStores.open(repository()))) {
-      assertThatThrownBy(() -> withoutKeys.lastChange(report.lineage(), report.durable()))
+      assertThatThrownBy(
+              () -> SelectedRows.lastChange(withoutKeys.log(report.lineage()), report.durable()))
           .hasMessageContaining("encrypted");
     }
   }

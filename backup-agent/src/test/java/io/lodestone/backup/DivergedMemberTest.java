@@ -12,11 +12,16 @@ import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.BackupVerdict.Kind;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.maintenance.AcceptFindings;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.restore.drill.RepositoryDrill;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
@@ -89,7 +94,7 @@ final class DivergedMemberTest {
     assertThat(text(Kind.MEMBER_EXCLUDED)).contains("member m1");
     assertThat(drillPasses()).isTrue();
 
-    repository.accept(lineage);
+    AcceptFindings.accept(repository, lineage);
     changeValue(0, WRONG, RIGHT);
     assertThat(backupThrough(0).snapshot().run().bases()).isEqualTo(1);
     assertThat(verdict().findings()).isEmpty();
@@ -140,8 +145,9 @@ final class DivergedMemberTest {
                 resolver().naming(Optional.of(lineage.toString())).toRestore(RecoveryTarget.of(2))))
         .isEqualTo(WRONG);
     assertThat(drillPasses()).isTrue();
-    assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
-    repository.accept(lineage);
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
+        .isTrue();
+    AcceptFindings.accept(repository, lineage);
     assertThat(verdict().problem()).isEmpty();
   }
 
@@ -156,7 +162,7 @@ final class DivergedMemberTest {
 
     assertThat(repository.lineages()).containsExactly(lineage);
     assertThat(verdict().restorable().orElseThrow().revision()).isEqualTo(3);
-    assertThat(price(repository.source(lineage))).isEqualTo(RIGHT);
+    assertThat(price(new RepositorySource(repository, lineage))).isEqualTo(RIGHT);
   }
 
   @ParameterizedTest
@@ -249,7 +255,7 @@ final class DivergedMemberTest {
         .until(
             () ->
                 repository.lineages().size() > 1
-                    || repository.tail(lineage).orElseThrow().revision() == head);
+                    || LogTail.read(repository.log(lineage)).orElseThrow().revision() == head);
     assertThat(repository.lineages()).containsExactly(lineage);
     assertThat(agent.isRunning()).isTrue();
   }
@@ -279,7 +285,7 @@ final class DivergedMemberTest {
                     .withoutEncryption()
                 ::run)
         .hasMessageContaining("no majority");
-    repository.accept(lineage);
+    AcceptFindings.accept(repository, lineage);
     assertThat(text(Kind.MEMBER_DIVERGED)).contains("m1", "m2", "m3");
     assertThatThrownBy(() -> resolver().toRestore(RecoveryTarget.NEWEST))
         .hasMessageContaining("no majority");
@@ -305,11 +311,11 @@ final class DivergedMemberTest {
                 etcd.etcdctl("put", "churn", "1");
                 etcd.etcdctl("del", "churn");
                 cluster.compact(cluster.revision());
-                return repository.memberChecks(lineage).read().agreedRevision() > 60;
+                return new MemberChecks(repository.log(lineage)).read().agreedRevision() > 60;
               });
       assertThat(agent.isRunning()).isTrue();
     }
-    assertThat(repository.memberChecks(lineage).read().divergences()).isEmpty();
+    assertThat(new MemberChecks(repository.log(lineage)).read().divergences()).isEmpty();
   }
 
   @Test
@@ -361,8 +367,10 @@ final class DivergedMemberTest {
       assertThat(agent.isRunning()).isTrue();
     }
     // A standby records its proof in this way.
-    repository.prove(
-        lineage, repository.lastProof(lineage).orElseThrow(), Clock.systemUTC().instant());
+    new DrillProofs(repository.log(lineage))
+        .recordPass(
+            new DrillProofs(repository.log(lineage)).last().orElseThrow(),
+            Clock.systemUTC().instant());
     assertThat(text(Kind.DRILL_FAILED)).contains("differ from the source's");
     assertThat(drillPasses()).isFalse();
 
@@ -402,11 +410,11 @@ final class DivergedMemberTest {
   }
 
   private LineageResolver resolver() {
-    return repository.resolver(Clock.systemUTC());
+    return new LineageResolver(repository, Clock.systemUTC());
   }
 
   private BackupVerdict verdict() throws IOException {
-    return repository.verdict(lineage);
+    return BackupVerdict.read(repository, lineage);
   }
 
   private String text(Kind kind) throws IOException {

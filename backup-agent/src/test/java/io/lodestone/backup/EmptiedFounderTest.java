@@ -10,8 +10,11 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.RunningJob;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.BackupVerdict.Kind;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
@@ -61,13 +64,13 @@ final class EmptiedFounderTest {
       backup(founder, address).untilCaughtUp().run();
 
       assertThat(repository.lineages()).containsExactly(lineage);
-      assertThat(repository.tail(lineage).orElseThrow().revision()).isEqualTo(3);
+      assertThat(LogTail.read(repository.log(lineage)).orElseThrow().revision()).isEqualTo(3);
 
       try (RunningJob agent = backup(founder, address).start()) {
         await()
             .atMost(PATIENCE)
-            .until(() -> repository.memberChecks(lineage).read().agreedRevision() == 3);
-        assertThat(repository.verdict(lineage).findings())
+            .until(() -> new MemberChecks(repository.log(lineage)).read().agreedRevision() == 3);
+        assertThat(BackupVerdict.read(repository, lineage).findings())
             .anyMatch(one -> one.kind() == Kind.MEMBER_EXCLUDED && one.text().contains("m1 ("));
         try (EtcdConnection peer = EtcdConnection.open(ClientOptions.of(second.endpoint()))) {
           peer.write(
@@ -76,7 +79,7 @@ final class EmptiedFounderTest {
         }
         await()
             .atMost(PATIENCE)
-            .until(() -> repository.tail(lineage).orElseThrow().revision() == 4);
+            .until(() -> LogTail.read(repository.log(lineage)).orElseThrow().revision() == 4);
 
         second.kill();
         third.kill();
@@ -112,7 +115,7 @@ final class EmptiedFounderTest {
           Backup.of(founder.endpoint(), address).spoolDirectory(folder).start()) {
         Lineage lineage =
             await().atMost(PATIENCE).until(repository::lineages, all -> !all.isEmpty()).get(0);
-        await().atMost(PATIENCE).until(() -> repository.tail(lineage).isPresent());
+        await().atMost(PATIENCE).until(() -> LogTail.read(repository.log(lineage)).isPresent());
         AtomicBoolean refilled = new AtomicBoolean();
         founder.cutAt(
             piece -> {
@@ -132,7 +135,7 @@ final class EmptiedFounderTest {
             .until(
                 () ->
                     repository.lineages().size() > 1
-                        || repository.tail(lineage).orElseThrow().revision() == 3);
+                        || LogTail.read(repository.log(lineage)).orElseThrow().revision() == 3);
         assertThat(repository.lineages()).containsExactly(lineage);
         assertThat(agent.isRunning()).isTrue();
       }

@@ -14,6 +14,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberHealth;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.keys.Keyset;
@@ -180,7 +181,9 @@ final class MemberStatusTest {
   }
 
   private List<MemberHealth> notes() throws IOException {
-    return repository.source(lineage).notes().newest(MemberHealth.SERIES, MemberHealth.class, 10);
+    return new RepositorySource(repository, lineage)
+        .notes()
+        .newest(MemberHealth.SERIES, MemberHealth.class, 10);
   }
 
   private List<String> warnings() throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.V2Note;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
@@ -32,12 +33,13 @@ final class NonKeyStateTest {
                 .start();
         Repository repository = Repository.openOrCreate(ObjectStores.open(address()))) {
       Lineage lineage = Backup.of(etcd.endpoints().get(0), address()).snapshot().run().lineage();
-      assertThat(V2Note.read(repository.source(lineage).notes()).hasKeys()).isFalse();
+      assertThat(V2Note.read(new RepositorySource(repository, lineage).notes()).hasKeys())
+          .isFalse();
 
       V2Keys.put(etcd, "/service/config");
 
       assertThat(Backup.of(etcd.endpoints().get(0), address()).snapshot().run().bases()).isOne();
-      assertThat(V2Note.read(repository.source(lineage).notes()).hasKeys()).isTrue();
+      assertThat(V2Note.read(new RepositorySource(repository, lineage).notes()).hasKeys()).isTrue();
     }
   }
 

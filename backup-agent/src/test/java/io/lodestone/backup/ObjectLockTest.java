@@ -7,8 +7,10 @@ import com.google.protobuf.ByteString;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
@@ -17,6 +19,8 @@ import io.lodestone.repository.Successions;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.notes.SecondRepositories;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -24,6 +28,7 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.TaggedObject;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.restore.archive.SnapshotImport;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -73,18 +78,18 @@ final class ObjectLockTest {
       List<String> needed;
       RestrictedStore store = new RestrictedStore(open(address, server));
       try (Repository repository = Repository.openOrCreate(store, KEYSET)) {
-        repository.upgradeFormat();
+        repository.root().announceNotices();
         // What is written before the bucket has a retention stands for locks that have run out.
         snapshot(cluster, repository).keepFiles(new FileSelection(false, List.of(key))).run();
         Lineage lineage = repository.lineages().get(0);
         repository.fileSets().add("zz-other", new FileSet(Instant.EPOCH, List.of()));
-        repository
-            .successions()
+        new Successions(repository)
             .record(
                 new Successions.NewCluster(
                     Succession.Cause.RESTORE, lineage, 7, 1_000, OptionalLong.of(1), 0),
                 Instant.now());
-        repository.recordCopy(lineage, folder.resolve("copy").toString());
+        SecondRepositories.record(
+            repository.log(lineage), folder.resolve("copy").toString(), repository.warnings());
         needed =
             names(store).stream()
                 .filter(
@@ -103,12 +108,13 @@ final class ObjectLockTest {
         lockNewVersions(owner);
         store.deniesFiles = true;
         snapshot(cluster, repository).run();
-        assertThat(repository.verdict(lineage).problem().map(BackupVerdict.Finding::kind))
+        assertThat(
+                BackupVerdict.read(repository, lineage).problem().map(BackupVerdict.Finding::kind))
             .hasValue(BackupVerdict.Kind.LOCK_RENEWAL_FAILED);
         store.deniesFiles = false;
         etcd.etcdctl("put", "written", "later");
         revision = snapshot(cluster, repository).run().durable();
-        assertThat(repository.verdict(lineage).findings()).isEmpty();
+        assertThat(BackupVerdict.read(repository, lineage).findings()).isEmpty();
       }
 
       assertThat(deleteUnlockedVersions(owner)).isPositive();
@@ -116,7 +122,8 @@ final class ObjectLockTest {
       ObjectStore left = open(ObjectStores.asOf(address, Instant.now()), server);
       try (Repository past = Repository.open(left, KEYSET)) {
         assertThat(names(left)).containsAll(needed);
-        assertThat(past.audit(past.lineages().get(0), Clock.systemUTC()).run().findings())
+        assertThat(
+                new BackupAudit(past, past.lineages().get(0), Clock.systemUTC()).run().findings())
             .isEmpty();
         FileSets sets = past.fileSets();
         assertThat(sets.hosts()).hasSize(2);
@@ -126,7 +133,10 @@ final class ObjectLockTest {
                     assertThat(file.content().map(ByteString::toStringUtf8))
                         .hasValue("the key of the CA"));
         assertThat(
-                past.resolver(Clock.systemUTC()).toRestore(RecoveryTarget.NEWEST).plan().revision())
+                new LineageResolver(past, Clock.systemUTC())
+                    .toRestore(RecoveryTarget.NEWEST)
+                    .plan()
+                    .revision())
             .isEqualTo(revision);
       }
     }
@@ -144,18 +154,21 @@ final class ObjectLockTest {
       createBucket(owner);
       ObjectStore store = open(address(server), server);
       try (Repository repository = Repository.openOrCreate(store, KEYSET)) {
-        repository.upgradeFormat();
+        repository.root().announceNotices();
         List<String> needed = names(store);
         lockNewVersions(owner);
         SnapshotImport.of(List.of(file)).into(repository);
         Lineage lineage = repository.lineages().get(0);
-        repository.mark(lineage, 2, Clock.systemUTC());
+        new Marks(repository.log(lineage)).add(2, Clock.systemUTC());
 
         assertThat(deleteUnlockedVersions(owner)).isPositive();
 
         assertThat(names(store)).contains("repository.json").containsAll(needed);
-        assertThat(repository.marks(lineage)).extracting(Mark::revision).containsExactly(2L);
-        assertThat(repository.verify((objects, bytes) -> {}).problems()).isEmpty();
+        assertThat(new Marks(repository.log(lineage)).list())
+            .extracting(Mark::revision)
+            .containsExactly(2L);
+        assertThat(RepositoryVerifier.verify(repository, (objects, bytes) -> {}).problems())
+            .isEmpty();
       }
     }
   }
@@ -177,19 +190,20 @@ final class ObjectLockTest {
         store.deniesFiles = true;
         snapshot(ended, repository).run();
         Lineage lineage = repository.lineages().get(0);
-        assertThat(repository.verdict(lineage).has(BackupVerdict.Kind.LOCK_RENEWAL_FAILED))
+        assertThat(
+                BackupVerdict.read(repository, lineage).has(BackupVerdict.Kind.LOCK_RENEWAL_FAILED))
             .isTrue();
 
         store.deniesFiles = false;
         repository.fileSets().add("host", new FileSet(Instant.now(), List.of()));
-        repository
-            .successions()
+        new Successions(repository)
             .recordMove(ended.clusterId().value(), next.clusterId().value(), 1, Instant.now());
         snapshot(next, repository).run();
         assertThat(deleteUnlockedVersions(owner)).isPositive();
 
         assertThat(repository.fileSets().at("host", Instant.EPOCH)).contains(replaced);
-        assertThat(repository.verdict(lineage).has(BackupVerdict.Kind.LOCK_RENEWAL_FAILED))
+        assertThat(
+                BackupVerdict.read(repository, lineage).has(BackupVerdict.Kind.LOCK_RENEWAL_FAILED))
             .isFalse();
       }
     }

@@ -10,6 +10,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.divergence.DivergedMember;
@@ -167,7 +168,7 @@ final class OneShotComparisonTest {
   }
 
   private MemberFindings findings() throws IOException {
-    return repository.memberChecks(lineage).read();
+    return new MemberChecks(repository.log(lineage)).read();
   }
 
   private void put(String key, String value) {

@@ -9,12 +9,16 @@ import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.FlakyTcpProxy;
@@ -92,19 +96,23 @@ final class OverlappedSnapshotTest {
       assertThat(earlyParts).hasPositiveValue();
       assertThat(report.records())
           .isEqualTo(kind == Snapshot.WITH_FREE_PAGES ? KEYS - 898 : KEYS + 1);
-      VerifyReport verified = repository.verify(VerifyReport.Progress.NONE);
+      VerifyReport verified = RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE);
       assertThat(verified.problems()).isEmpty();
       assertThat(verified.sourceHashes()).isEqualTo(1);
       assertThat(
-              repository.lastPosition(report.lineage()).orElseThrow().end().orElseThrow().leases())
+              ResumePosition.last(repository.log(report.lineage()))
+                  .orElseThrow()
+                  .end()
+                  .orElseThrow()
+                  .leases())
           .hasSize(1);
       assertThat(
               Streams.stream(store.list("", ""))
                   .filter(object -> object.name().matches(".*/parts/.*/[0-9]+")))
-          .hasSize(repository.describe(report.lineage()).bases().get(0).parts());
+          .hasSize(
+              RepositoryDescriber.describe(repository, report.lineage()).bases().get(0).parts());
       assertThat(
-              repository
-                  .contents(report.lineage(), folder)
+              new BackupContents(repository, report.lineage(), folder)
                   .newest()
                   .has(ByteString.copyFromUtf8("key-10001")))
           .isTrue();

@@ -7,6 +7,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdRelease;
@@ -41,7 +42,7 @@ final class SecuredMemberScanTest {
       try (EtcdConnection root = connect(etcd, etcd.root())) {
         Lineage lineage = backup(root, repository).snapshot().run().lineage();
 
-        assertThat(repository.memberChecks(lineage).read().agreedRevision()).isEqualTo(2);
+        assertThat(new MemberChecks(repository.log(lineage)).read().agreedRevision()).isEqualTo(2);
         assertThat(new SourceKeyReader(root, repository, SCAN).digest(lineage, 2)).isPresent();
         assertUnfinishedScanFails(root, repository);
       }

@@ -15,8 +15,11 @@ import io.lodestone.client.SnapshotProgress;
 import io.lodestone.client.follow.EtcdClusterSource;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
@@ -81,7 +84,12 @@ final class SnapshotCatchUpTest {
 
     assertThat(snapshots).hasValue(1);
     assertThat(report.bases()).isZero();
-    assertThat(repository.lastPosition(report.lineage()).orElseThrow().end().orElseThrow().leases())
+    assertThat(
+            ResumePosition.last(repository.log(report.lineage()))
+                .orElseThrow()
+                .end()
+                .orElseThrow()
+                .leases())
         .containsOnlyKeys(new LeaseId(2), new LeaseId(3));
     assertExact(report);
   }
@@ -183,10 +191,14 @@ final class SnapshotCatchUpTest {
             new SourceHashRecorder(cluster, repository, Clock.systemUTC(), Long.MAX_VALUE)
                 .attest(report.lineage(), report.durable()))
         .isPresent();
-    VerifyReport verified = repository.verify(VerifyReport.Progress.NONE);
+    VerifyReport verified = RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE);
     assertThat(verified.problems()).isEmpty();
     assertThat(verified.sourceHashes()).isEqualTo(1);
-    assertThat(repository.newestSourceHash(report.lineage()).orElseThrow().revision())
+    assertThat(
+            new SourceHashes(repository.log(report.lineage()))
+                .newestComparable()
+                .orElseThrow()
+                .revision())
         .isEqualTo(report.durable());
   }
 

@@ -20,8 +20,11 @@ import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.sandbox.EtcdCluster;
@@ -55,20 +58,24 @@ final class SnapshotProofTest {
 
       backup(cluster, repository).snapshot().run();
 
-      assertThat(repository.newestSourceHash(lineage)).isEmpty();
-      assertThat(repository.verdict(lineage).matchedSnapshot().orElseThrow().revision())
+      assertThat(new SourceHashes(repository.log(lineage)).newestComparable()).isEmpty();
+      assertThat(BackupVerdict.read(repository, lineage).matchedSnapshot().orElseThrow().revision())
           .isEqualTo(logged);
-      assertThat(repository.verdict(lineage).problem()).isEmpty();
+      assertThat(BackupVerdict.read(repository, lineage).problem()).isEmpty();
 
       logWrongValue(cluster, repository);
-      assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
+      assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
+          .isTrue();
       backup(cluster, repository).snapshot().withoutSnapshotComparison().run();
-      assertThat(repository.verdict(lineage).problem()).isEmpty();
+      assertThat(BackupVerdict.read(repository, lineage).problem()).isEmpty();
 
       try (RunningJob agent = backup(cluster, repository).start()) {
         await()
             .atMost(Duration.ofSeconds(60))
-            .until(() -> repository.verdict(lineage).has(BackupVerdict.Kind.SNAPSHOT_DIFFERS));
+            .until(
+                () ->
+                    BackupVerdict.read(repository, lineage)
+                        .has(BackupVerdict.Kind.SNAPSHOT_DIFFERS));
         assertThat(agent.isRunning()).isTrue();
       }
     }
@@ -85,7 +92,8 @@ final class SnapshotProofTest {
       throws Exception {
     write(cluster, 2);
     try (RepositoryWriter writer =
-        repository.openWriter(
+        Writers.open(
+            repository,
             cluster.clusterId().value(),
             WriterIdentity.here("faulty"),
             TakeoverTimeout.FORCED,

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageCopier;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.maintenance.AcceptFindings;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -76,7 +79,7 @@ final class UnfinishedScanTest {
     assertThat(findings(LATER)).isEmpty();
 
     leaveDeadScan(NOW);
-    repository.accept(lineage);
+    AcceptFindings.accept(repository, lineage);
     assertThat(findings(LATER)).isEmpty();
 
     leaveDeadScan(NOW);
@@ -172,12 +175,13 @@ final class UnfinishedScanTest {
   private List<BackupVerdict.Finding> findingsOfCopy() throws Exception {
     try (Repository copy =
         Repository.openOrCreate(ObjectStores.open("file:" + folder.resolve("copy")))) {
-      repository.copyTo(
+      LineageCopier.copy(
+          repository,
           copy,
           lineage,
           new RepositoryCopySettings(
               WriterIdentity.here("copy"), 1, WriterSettings.DEFAULT, bytes -> {}));
-      return copy.audit(lineage, LATER).run().findings();
+      return new BackupAudit(copy, lineage, LATER).run().findings();
     }
   }
 
@@ -214,6 +218,6 @@ final class UnfinishedScanTest {
   }
 
   private List<BackupVerdict.Finding> findings(Clock clock) throws IOException {
-    return repository.audit(lineage, clock).run().findings();
+    return new BackupAudit(repository, lineage, clock).run().findings();
   }
 }

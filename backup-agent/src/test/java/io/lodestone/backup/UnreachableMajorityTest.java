@@ -8,6 +8,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
@@ -69,7 +70,7 @@ final class UnreachableMajorityTest {
         service.balance(etcd.endpoints());
         await()
             .atMost(PATIENCE)
-            .until(() -> repository.tail(lineage).orElseThrow().revision() == 6);
+            .until(() -> LogTail.read(repository.log(lineage)).orElseThrow().revision() == 6);
         assertThat(agent.isRunning()).isTrue();
       }
       assertThat(repository.lineages()).containsExactly(lineage);

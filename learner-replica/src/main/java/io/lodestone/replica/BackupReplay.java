@@ -162,7 +162,7 @@ final class BackupReplay {
       Repository repository, Lineage lineage, Engine engine, SourceFollower.Listener audience)
       throws IOException {
     HistoryMatch.requireNoDifference(repository, lineage, engine);
-    try (LogFeed feed = repository.feed(lineage)) {
+    try (LogFeed feed = new LogFeed(repository, lineage)) {
       BackupReplay replay = new BackupReplay(feed, engine, audience);
       do {
         replay.read();

@@ -5,6 +5,8 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.lookup.SelectedRows;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.Optional;
@@ -28,11 +30,13 @@ enum HistoryMatch {
     }
     Optional<RevisionRecord> ours = isCompactedAtEnd(copy) ? Optional.empty() : lastChange(copy);
     boolean kept =
-        repository.restorable(lineage).stream()
+        RepositoryDescriber.restorable(repository, lineage).stream()
             .anyMatch(
                 range -> range.firstRevision() < revision && revision <= range.lastRevision());
     Optional<RevisionRecord> theirs =
-        kept && ours.isPresent() ? repository.lastChange(lineage, revision) : Optional.empty();
+        kept && ours.isPresent()
+            ? SelectedRows.lastChange(repository.log(lineage), revision)
+            : Optional.empty();
     if (theirs.isEmpty()) {
       return UNKNOWN;
     }

@@ -4,6 +4,7 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogFeed;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.Successor;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class LineageReading implements AutoCloseable {
       throws IOException {
     this.repository = repository;
     this.lineage = lineage;
-    this.feed = repository.feed(lineage);
+    this.feed = new LogFeed(repository, lineage);
     this.replay = new BackupReplay(feed, engine, audience);
   }
 
@@ -67,9 +68,9 @@ final class LineageReading implements AutoCloseable {
     }
     if (search) {
       searchedNanos = now;
-      successor = repository.successor(lineage);
+      successor = Successor.find(repository, lineage);
       successorIsNew = true;
-      highestUsed = repository.source(lineage).usedRevisions().highest();
+      highestUsed = new RepositorySource(repository, lineage).usedRevisions().highest();
     }
   }
 

@@ -7,6 +7,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.server.config.StoreConfig;
@@ -186,12 +187,12 @@ public final class ReplicaBuilder {
 
   private RepositorySource historyOf(long clusterId, Repository repository) throws IOException {
     try (EtcdConnection cluster = EtcdConnection.open(source)) {
-      return repository
-          .newestOwnedBy(
-              clusterId,
+      return new Ownership(
+              repository,
               ConfiguredCluster.here(Optional.empty(), source.endpoints()),
               cluster::range)
-          .map(repository::source)
+          .newest(clusterId)
+          .map(lineage -> new RepositorySource(repository, lineage))
           .map(RepositorySource::withoutDetours)
           .orElseThrow(
               () ->

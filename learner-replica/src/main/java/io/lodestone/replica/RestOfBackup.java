@@ -5,6 +5,7 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -61,6 +62,8 @@ record RestOfBackup(Optional<Repository> backups, long clusterId, ServedEngine s
 
   private static long highestRevision(Repository repository, Optional<Lineage> lineage)
       throws IOException {
-    return lineage.isEmpty() ? 0 : repository.source(lineage.get()).usedRevisions().highest();
+    return lineage.isEmpty()
+        ? 0
+        : new RepositorySource(repository, lineage.get()).usedRevisions().highest();
   }
 }

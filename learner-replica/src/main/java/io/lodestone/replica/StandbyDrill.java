@@ -13,10 +13,14 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogFeed;
 import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.RefusedStoreException;
+import io.lodestone.repository.verify.CopyComparison;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RowScan;
 import io.lodestone.revisions.digest.HashKv;
@@ -95,7 +99,7 @@ final class StandbyDrill implements AutoCloseable {
   private void drill(Repository backups, Lineage lineage, EngineView view, Instant stateAt)
       throws IOException {
     Optional<MemberChecks.Doubt> doubt =
-        backups.memberChecks(lineage).doubt(OptionalLong.of(view.revision()));
+        new MemberChecks(backups.log(lineage)).doubt(OptionalLong.of(view.revision()));
     if (doubt.isPresent()) {
       upstream.drilled(
           Optional.of("revision " + view.revision() + " cannot be proved: " + doubt.get().text()));
@@ -104,18 +108,18 @@ final class StandbyDrill implements AutoCloseable {
     Optional<String> difference;
     try (Cursor rows = view.stored().from(ColumnFamily.REVISIONS, ByteString.EMPTY)) {
       difference =
-          backups.findDifference(
-              lineage, view.revision(), view.compactRevision(), () -> nextRow(rows), spool);
+          new CopyComparison(backups.log(lineage), spool)
+              .findDifference(view.revision(), view.compactRevision(), () -> nextRow(rows));
     } catch (LodestoneException e) {
-      try (LogFeed feed = backups.feed(lineage)) {
+      try (LogFeed feed = new LogFeed(backups, lineage)) {
         Damage damage = feed.damageOf(e).orElseThrow(() -> e);
-        backups.recordDamage(lineage, damage);
+        backups.damage().record(backups.log(lineage), damage);
         difference = Optional.of(damage.message());
       }
     }
     Optional<SourceHash> reported =
-        backups
-            .newestSourceHash(backups.source(lineage).at(view.revision()).plan())
+        new SourceHashes(backups.log(lineage))
+            .newestComparable(new RepositorySource(backups, lineage).at(view.revision()).plan())
             .filter(hash -> hash.compactRevision() >= view.compactRevision());
     if (difference.isEmpty() && reported.isPresent()) {
       HashKv ours = reported.get().hashOf(rows(view));
@@ -159,7 +163,8 @@ final class StandbyDrill implements AutoCloseable {
         .addKeyValue("revision", revision)
         .addKeyValue("reason", reason)
         .log("the drill has failed");
-    backups.recordFailedDrill(lineage, revision, reason, Clock.systemUTC());
+    new DrillProofs(backups.log(lineage))
+        .recordFailure(revision, reason, Clock.systemUTC(), backups.warnings());
   }
 
   private void pass(
@@ -171,7 +176,7 @@ final class StandbyDrill implements AutoCloseable {
     LOG.atInfo()
         .addKeyValue("revision", view.revision())
         .log("the backup can be restored, and equals the copy");
-    Optional<DrillProof> last = backups.lastProof(lineage);
+    Optional<DrillProof> last = new DrillProofs(backups.log(lineage)).last();
     if (stateAt.equals(Instant.EPOCH)
         || last.filter(proof -> proof.revision() > view.revision()).isPresent()) {
       return;
@@ -188,7 +193,7 @@ final class StandbyDrill implements AutoCloseable {
             last.map(DrillProof::bytes).orElse(0L),
             last.map(DrillProof::seconds).orElse(0.0));
     try {
-      backups.prove(lineage, proof, stateAt);
+      new DrillProofs(backups.log(lineage)).recordPass(proof, stateAt);
     } catch (RefusedStoreException | IOException e) {
       (toldReadOnly ? LOG.atDebug() : LOG.atInfo())
           .addKeyValue("reason", e.getMessage())

@@ -129,7 +129,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   }
 
   private LineageResolver resolver() throws IOException {
-    return repository.get().resolver(clock).naming(options.lineage());
+    return new LineageResolver(repository.get(), clock).naming(options.lineage());
   }
 
   /** Returns {@code first}, and the lineages that continue it one after another. */
@@ -139,9 +139,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
     while (next.isPresent() && !chain.contains(next.get())) {
       chain.add(next.get());
       next =
-          repository
-              .get()
-              .successor(next.get())
+          Successor.find(repository.get(), next.get())
               .filter(Successor::continues)
               .map(Successor::lineage);
     }
@@ -176,8 +174,8 @@ final class StandbyFollower implements SourceFollower, Promotable {
         interrupted.isPresent()
             ? interrupted.get().lineage()
             : resolver().toRestore(RecoveryTarget.NEWEST).lineage();
-    RepositorySource newest = repository.get().source(lineage);
-    try (LogFeed feed = repository.get().feed(lineage)) {
+    RepositorySource newest = new RepositorySource(repository.get(), lineage);
+    try (LogFeed feed = new LogFeed(repository.get(), lineage)) {
       copy.load(copy.pace().equals(Pace.NEWEST) ? newest : newest.at(goal(feed, false).revision()));
     }
   }
@@ -303,7 +301,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
     }
     loading = true;
     try {
-      copy.load(repository.get().source(copy.lineage()).at(goal.revision()));
+      copy.load(new RepositorySource(repository.get(), copy.lineage()).at(goal.revision()));
     } finally {
       loading = false;
     }
@@ -391,20 +389,20 @@ final class StandbyFollower implements SourceFollower, Promotable {
       report(Optional.ofNullable(failure.getMessage()));
       return false;
     }
-    try (LogFeed feed = repository.get().feed(copy.lineage())) {
+    try (LogFeed feed = new LogFeed(repository.get(), copy.lineage())) {
       Optional<Damage> damage = feed.damageOf(failure);
       if (damage.isEmpty() && Damage.of(failure).isPresent()) {
         return true; // The object was merged or has expired while it was read.
       }
       if (damage.isPresent() && !damage.equals(reported)) {
         reported = damage;
-        repository.get().recordDamage(copy.lineage(), damage.get());
+        repository.get().damage().record(repository.get().log(copy.lineage()), damage.get());
       }
       raiseFloor();
       Optional<Successor> successor =
           failure instanceof SourceMismatchException
               ? Optional.empty()
-              : repository.get().successor(copy.lineage());
+              : Successor.find(repository.get(), copy.lineage());
       if (switchToSuccessor(successor)) {
         return true;
       }
@@ -471,7 +469,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   }
 
   private RepositorySource newestLineage() throws IOException {
-    return repository.get().source(Iterables.getLast(continuations(copy.lineage())));
+    return new RepositorySource(repository.get(), Iterables.getLast(continuations(copy.lineage())));
   }
 
   /** Asks the last lineage that continues the standby's, then the ones before it. */
@@ -479,9 +477,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
     List<Lineage> chain = continuations(copy.lineage());
     for (int i = chain.size() - 1; ; i--) {
       try {
-        return repository
-            .get()
-            .resolver(clock)
+        return new LineageResolver(repository.get(), clock)
             .naming(Optional.of(chain.get(i).toString()))
             .toRead(target)
             .revision();
@@ -540,7 +536,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   }
 
   private void raiseFloor() throws IOException {
-    floor.raiseTo(repository.get().source(copy.lineage()).usedRevisions().highest());
+    floor.raiseTo(new RepositorySource(repository.get(), copy.lineage()).usedRevisions().highest());
   }
 
   /** Writes on a thread of its own, since the repository may be lost together with the cluster. */
@@ -551,7 +547,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
         () -> {
           if (startRevision > revision) {
             ClusterStart start = new ClusterStart(lineage, revision, startRevision);
-            repository.get().source(lineage).recordStart(start, LOG::warn);
+            new RepositorySource(repository.get(), lineage).recordStart(start, LOG::warn);
           }
           Successions.NewCluster store =
               new Successions.NewCluster(
@@ -561,7 +557,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
                   startRevision,
                   OptionalLong.of(revision),
                   0);
-          repository.get().successions().record(store, clock.instant());
+          new Successions(repository.get()).record(store, clock.instant());
         };
     Threads.daemon(
             "standby-record-promotion",

@@ -13,7 +13,10 @@ import io.lodestone.operator.access.WorkloadIdentity;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ResourceJson;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.S3Server;
@@ -178,9 +181,14 @@ final class LodestoneOperatorTest {
               .toRepository(references.secrets().root());
       try (ObjectStore store = settings.open()) {
         Repository repository = Repository.open(store, settings.cipher());
-        Lineage lineage = repository.resolver(Clock.systemUTC()).current();
+        Lineage lineage = new LineageResolver(repository, Clock.systemUTC()).current();
         long revision = backup.getStatus().lastBase.orElseThrow().revision();
-        repository.markUntil(lineage, revision, Instant.now().plusSeconds(3600), Clock.systemUTC());
+        new Marks(repository.log(lineage))
+            .set(
+                new Mark(
+                    revision,
+                    Clock.systemUTC().instant(),
+                    Optional.of(Instant.now().plusSeconds(3600))));
         // A task makes the operator read the marks again.
         cluster.kubectl(
             "patch -n shop etcdbackup/own --type=merge -p {\"spec\":{\"request\":{\"action\":\"verify\"}}}");
@@ -194,7 +202,7 @@ final class LodestoneOperatorTest {
 
         eventually()
             .until(() -> !field("etcdbackup/own", ".status.warnings").contains("many keys"));
-        assertThat(repository.marks(lineage)).isEmpty();
+        assertThat(new Marks(repository.log(lineage)).list()).isEmpty();
       }
     }
   }

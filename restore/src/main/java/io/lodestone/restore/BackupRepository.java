@@ -7,6 +7,7 @@ import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.ConfiguredCluster;
@@ -18,6 +19,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
@@ -28,10 +30,12 @@ import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.deletions.StateBeforeDeletion;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.ReadCountingStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.restore.archive.NotARepositoryException;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.restore.archive.SnapshotArchive;
@@ -215,7 +219,8 @@ public final class BackupRepository extends RestoreSource {
         return locate(view, point);
       }
       try (StateBeforeDeletion state = found.get()) {
-        return new BackupPoint(state.lineage(), state.revision(), view.tail(state.lineage()));
+        return new BackupPoint(
+            state.lineage(), state.revision(), LogTail.read(view.log(state.lineage())));
       }
     }
   }
@@ -240,9 +245,12 @@ public final class BackupRepository extends RestoreSource {
   public long reserveBump(BackupPoint point, Consumer<String> warnings) throws IOException {
     try (Repository repository = open(openStore(), warnings)) {
       ClusterStart start =
-          new StartRevision(point, repository.source(point.lineage()).usedRevisions(), warnings)
+          new StartRevision(
+                  point,
+                  new RepositorySource(repository, point.lineage()).usedRevisions(),
+                  warnings)
               .forWholeCluster(RevisionBump.AUTO);
-      repository.source(point.lineage()).recordStart(start, warnings);
+      new RepositorySource(repository, point.lineage()).recordStart(start, warnings);
       return start.startRevision() - point.revision();
     }
   }
@@ -290,12 +298,12 @@ public final class BackupRepository extends RestoreSource {
   boolean isBackupOf(EtcdConnection running, BackupPoint point) throws IOException {
     try (Repository repository = open(openStore(), warning -> {})) {
       long history =
-          Lineage.history(running.clusterId(), repository.source(point.lineage()).prefix());
+          Lineage.history(
+              running.clusterId(), new RepositorySource(repository, point.lineage()).prefix());
       ConfiguredCluster connected = ConfiguredCluster.here(Optional.empty(), running.endpoints());
-      return repository.newestOwnedBy(history, connected, running::range).isPresent()
+      return new Ownership(repository, connected, running::range).newest(history).isPresent()
           && (point.lineage().clusterId() == history
-              || repository
-                  .resolver(Clock.systemUTC())
+              || new LineageResolver(repository, Clock.systemUTC())
                   .ofCluster(history)
                   .lineages()
                   .contains(point.lineage()));
@@ -315,7 +323,7 @@ public final class BackupRepository extends RestoreSource {
       Repository view = repository.forReport();
       BackupPoint found = locate(view, point);
       boolean endsAll = endsAllLeases(view, found);
-      UsedRevisions used = repository.source(found.lineage()).usedRevisions();
+      UsedRevisions used = new RepositorySource(repository, found.lineage()).usedRevisions();
       return Optional.of(
           new MemberRound.Choice(member, bump, point, found, endsAll, used, Instant.now(), warnings)
               .choose());
@@ -327,7 +335,9 @@ public final class BackupRepository extends RestoreSource {
   private BackupPoint locate(Repository repository, RecoveryTarget point) throws IOException {
     RepositorySource history = resolve(repository, point);
     return new BackupPoint(
-        history.lineage(), atPoint(history::revision), repository.tail(history.lineage()));
+        history.lineage(),
+        atPoint(history::revision),
+        LogTail.read(repository.log(history.lineage())));
   }
 
   @Override
@@ -347,16 +357,18 @@ public final class BackupRepository extends RestoreSource {
       RepositorySource history = resolve(repository, point);
       RestorePlan reads = atPoint(history::plan);
       long revision = reads.revision();
-      BackupVerdict verdict = repository.audit(history.lineage(), Clock.systemUTC()).run();
+      BackupVerdict verdict =
+          new BackupAudit(repository, history.lineage(), Clock.systemUTC()).run();
       boolean intact =
-          repository.restorable(verdict).stream()
+          RepositoryDescriber.restorable(repository, verdict).stream()
               .anyMatch(
                   range -> range.firstRevision() <= revision && revision <= range.lastRevision());
-      Optional<DrillProof> proof = repository.lastProof(history.lineage());
+      Optional<DrillProof> proof = new DrillProofs(repository.log(history.lineage())).last();
       LaterLineages.warning(repository, history.lineage()).ifPresent(listener::lineageReplaced);
       if (listener.wantsUsers()) {
         BackupPoint found =
-            new BackupPoint(history.lineage(), revision, repository.tail(history.lineage()));
+            new BackupPoint(
+                history.lineage(), revision, LogTail.read(repository.log(history.lineage())));
         Passwords unused = keptPasswords(repository, found, listener, shownAmongUsers -> {});
       }
       return new RestorePreview(
@@ -368,7 +380,8 @@ public final class BackupRepository extends RestoreSource {
   RecordedMembers members(RecoveryTarget point, RestoreListener listener)
       throws IOException, InterruptedException {
     try (Repository repository = open(openStore(), listener::warning)) {
-      RepositorySource newest = repository.source(resolve(repository, point).lineage());
+      RepositorySource newest =
+          new RepositorySource(repository, resolve(repository, point).lineage());
       try (RevisionStream base = atPoint(() -> newest.openAtBase(Reason.INITIAL))) {
         return RecordedMembers.read(base, RecordedMembers.lastReported(newest));
       }
@@ -442,7 +455,7 @@ public final class BackupRepository extends RestoreSource {
   }
 
   private static BackupPoint pointOf(Repository view, RepositorySource history) throws IOException {
-    Optional<LogTail> tail = view.tail(history.lineage());
+    Optional<LogTail> tail = LogTail.read(view.log(history.lineage()));
     long revision =
         history.until().isEmpty() && tail.isEmpty()
             ? atPoint(history::revision)
@@ -516,10 +529,13 @@ public final class BackupRepository extends RestoreSource {
       }
       StateBeforeDeletion state = found.get();
       BackupPoint point =
-          new BackupPoint(state.lineage(), state.revision(), view.tail(state.lineage()));
+          new BackupPoint(
+              state.lineage(), state.revision(), LogTail.read(view.log(state.lineage())));
       RevisionStream stream =
           stream(
-              view.source(state.lineage()).at(state.revision()).readingAhead(objectsAhead),
+              new RepositorySource(view, state.lineage())
+                  .at(state.revision())
+                  .readingAhead(objectsAhead),
               keys.only());
       Opened owner = new Opened(repository, view, point, () -> {}, Optional.empty(), List.of());
       return Optional.of(new OpenedSource(state.applyTo(stream), listener, owner));
@@ -589,7 +605,11 @@ public final class BackupRepository extends RestoreSource {
 
   private RepositorySource resolve(Repository repository, RecoveryTarget point) throws IOException {
     RepositorySource source =
-        atPoint(() -> repository.resolver(Clock.systemUTC()).naming(lineage).toRestore(point));
+        atPoint(
+            () ->
+                new LineageResolver(repository, Clock.systemUTC())
+                    .naming(lineage)
+                    .toRestore(point));
     return earlierEnd
         .filter(end -> source.until().equals(OptionalLong.of(end.revision())))
         .map(source::endingWith)
@@ -598,7 +618,8 @@ public final class BackupRepository extends RestoreSource {
 
   private void recordRestore(Repository repository, BackupPoint point) {
     if (recording && isEarlier(repository, point)) {
-      repository.recordRestore(point.lineage(), point.revision(), Clock.systemUTC());
+      new Successions(repository)
+          .recordRestore(point.lineage(), point.revision(), Clock.systemUTC());
     }
   }
 
@@ -607,7 +628,9 @@ public final class BackupRepository extends RestoreSource {
     try {
       return point.leftOutRevisions() > 0
           || (repository.lineages().size() > 1
-              && !repository.successions().inUse(point.lineage()).equals(List.of(point.lineage())));
+              && !new Successions(repository)
+                  .inUse(point.lineage())
+                  .equals(List.of(point.lineage())));
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       return true;
     }
@@ -677,13 +700,13 @@ public final class BackupRepository extends RestoreSource {
 
     @Override
     public Optional<RepositorySource> history() {
-      return Optional.of(repository.source(point.lineage()));
+      return Optional.of(new RepositorySource(repository, point.lineage()));
     }
 
     @Override
     public void recordStart(ClusterStart start, Consumer<String> warnings) {
       if (recording) {
-        repository.source(point.lineage()).recordStart(start, warnings);
+        new RepositorySource(repository, point.lineage()).recordStart(start, warnings);
       }
     }
 
@@ -707,7 +730,7 @@ public final class BackupRepository extends RestoreSource {
         OptionalWrites.tryWrite(
             "the new cluster",
             warnings,
-            () -> repository.successions().record(cluster, Instant.now()));
+            () -> new Successions(repository).record(cluster, Instant.now()));
       }
     }
 
@@ -720,7 +743,7 @@ public final class BackupRepository extends RestoreSource {
           .map(
               end ->
                   new LaterLog(
-                      repository.source(point.lineage()).readingAhead(objectsAhead),
+                      new RepositorySource(repository, point.lineage()).readingAhead(objectsAhead),
                       point.revision(),
                       end,
                       warnings));

@@ -4,7 +4,9 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -22,7 +24,7 @@ public record ChangeTimes(Repository repository, Consumer<String> warnings) {
   /** When the revision after this one was captured; empty if that part of the log is damaged. */
   public Optional<Instant> nextChange(Lineage of, long revision)
       throws IOException, InterruptedException {
-    try (RevisionStream changes = repository.source(of).openAfter(revision)) {
+    try (RevisionStream changes = new RepositorySource(repository, of).openAfter(revision)) {
       for (StreamItem item = changes.next(); !(item instanceof End); item = changes.next()) {
         if (item instanceof Complete mark && mark.revision() > revision) {
           return Optional.of(mark.at());
@@ -38,7 +40,7 @@ public record ChangeTimes(Repository repository, Consumer<String> warnings) {
 
   /** A revision that no log continues has the time of the first base that has it. */
   private Optional<Instant> timeOfBase(Lineage of, long revision) throws IOException {
-    return repository.restorable(of).stream()
+    return RepositoryDescriber.restorable(repository, of).stream()
         .filter(range -> range.lastRevision() >= revision)
         .map(range -> range.lastRevision() == revision ? range.to() : range.from())
         .findFirst();

@@ -103,7 +103,7 @@ final class DeletedKeys {
 
   private Optional<StateBeforeDeletion> search(
       Repository repository, Optional<String> lineage, Path spool) throws IOException {
-    LineageResolver resolver = repository.resolver(Clock.systemUTC()).naming(lineage);
+    LineageResolver resolver = new LineageResolver(repository, Clock.systemUTC()).naming(lineage);
     DeletionResolver deletions = new DeletionResolver(repository, resolver, spool);
     if (DeletionChoice.of(asked).isPresent()) {
       return deletions.orWholeCluster(deletions.find(all(DeletionChoice.of(asked).get())));
@@ -118,13 +118,11 @@ final class DeletedKeys {
     }
     // If nothing is gone, the restore resolves this point again, and gives its warnings.
     Lineage newest =
-        repository
-            .warningTo(warning -> {})
-            .resolver(Clock.systemUTC())
+        new LineageResolver(repository.warningTo(warning -> {}), Clock.systemUTC())
             .naming(lineage)
             .toRestore(RecoveryTarget.NEWEST)
             .lineage();
-    BackupContents contents = repository.contents(newest, spool);
+    BackupContents contents = new BackupContents(repository, newest, spool);
     DeletedSelection gone = gone(contents.at(Math.min(upTo, contents.newestRevision())));
     if (LaterLineages.exist(repository, newest)) {
       partlyPresent.clear(); // The cluster has gone on elsewhere, and wants this lineage's end.

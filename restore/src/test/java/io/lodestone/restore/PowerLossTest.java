@@ -12,8 +12,10 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.mvcc.stream.EngineSink;
 import io.lodestone.mvcc.stream.StoreSource;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.file.FileObjectStore;
 import io.lodestone.revisions.RandomHistory;
@@ -105,15 +107,19 @@ final class PowerLossTest {
       @Override
       RevisionSink sink(Path directory) throws IOException {
         WriterIdentity holder = new WriterIdentity("agent", "host", 1);
-        return Repository.openOrCreate(new FileObjectStore(directory.resolve("repository")))
-            .openWriter(CLUSTER, holder, TakeoverTimeout.WHEN_SILENT, WriterSettings.DEFAULT);
+        return Writers.open(
+            Repository.openOrCreate(new FileObjectStore(directory.resolve("repository"))),
+            CLUSTER,
+            holder,
+            TakeoverTimeout.WHEN_SILENT,
+            WriterSettings.DEFAULT);
       }
 
       @Override
       RevisionSource source(Path directory) throws IOException {
         Repository repository =
             Repository.open(new FileObjectStore(directory.resolve("repository")));
-        return repository.source(repository.newest(CLUSTER).orElseThrow());
+        return new RepositorySource(repository, repository.newest(CLUSTER).orElseThrow());
       }
     };
 

@@ -10,6 +10,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
@@ -64,7 +65,8 @@ final class RestoreLeftoversTest {
     s3 = S3Server.start(shared);
     try (Repository repository = Repository.openOrCreate(ObjectStores.open(address(), login()));
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 7,
                 new WriterIdentity("agent", "host", 1),
                 TakeoverTimeout.WHEN_SILENT,

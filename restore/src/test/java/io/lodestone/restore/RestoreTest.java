@@ -13,6 +13,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -87,7 +88,8 @@ final class RestoreTest {
   private static void writeBackup(ObjectStore store) throws Exception {
     try (Repository repository = Repository.openOrCreate(store);
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 7,
                 new WriterIdentity("agent", "host", 1),
                 TakeoverTimeout.WHEN_SILENT,

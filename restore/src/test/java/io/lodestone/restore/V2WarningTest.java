@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.api.Consent;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.V2Note;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.archive.SnapshotImport;
@@ -32,7 +33,8 @@ final class V2WarningTest implements RestoreListener {
     String address = folder.resolve("backup").toString();
     try (Repository repository = Repository.openOrCreate(ObjectStores.open(address))) {
       SnapshotImport.of(List.of(SNAPSHOT)).into(repository);
-      new V2Note(noted).record(repository.source(repository.lineages().get(0)).notes());
+      new V2Note(noted)
+          .record(new RepositorySource(repository, repository.lineages().get(0)).notes());
     }
 
     Restore.from(RestoreSource.repository(address))

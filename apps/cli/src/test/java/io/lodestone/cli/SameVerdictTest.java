@@ -272,7 +272,7 @@ final class SameVerdictTest {
     run("backup run --until-caught-up --cluster " + name).succeeded();
     try (Repository repository = open(name)) {
       Lineage lineage = repository.lineages().get(0);
-      LogTail end = repository.tail(lineage).orElseThrow();
+      LogTail end = LogTail.read(repository.log(lineage)).orElseThrow();
       SeenEntries.in(folder.resolve("state"))
           .save(
               new SeenEntry(repository.location(), name, lineage, end.revision(), end.at(), false));

@@ -10,6 +10,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.RevisionRecord;
@@ -39,7 +40,8 @@ public final class WrittenBackup implements AutoCloseable {
     this.betweenChanges = betweenChanges;
     repository = Repository.openOrCreate(ObjectStores.open(folder.toString()));
     writer =
-        repository.openWriter(
+        Writers.open(
+            repository,
             7,
             new WriterIdentity("agent", "host", 1),
             TakeoverTimeout.WHEN_SILENT,

@@ -13,6 +13,7 @@ import io.lodestone.console.audit.AuditLog;
 import io.lodestone.console.config.ConsoleConfig;
 import io.lodestone.console.config.ConsoleConfigFile;
 import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
@@ -153,7 +154,7 @@ final class Stage implements AutoCloseable {
             () -> {
               try (Repository opened =
                   Repository.open(ObjectStores.open("file:" + path(repository)))) {
-                return opened.tail(Iterables.getLast(opened.lineages())).orElseThrow();
+                return LogTail.read(opened.log(Iterables.getLast(opened.lineages()))).orElseThrow();
               }
             },
             tail -> tail.revision() >= revision)

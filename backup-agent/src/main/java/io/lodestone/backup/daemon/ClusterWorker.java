@@ -25,10 +25,12 @@ import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.FencedException;
 import io.lodestone.repository.FullRepository;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSilence;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
@@ -405,7 +407,7 @@ final class ClusterWorker {
           .addKeyValue("cluster", plan.name())
           .addKeyValue("lineage", copied.get())
           .log("the repository has no backup, but its copy does; starting the next lineage");
-      repository.beginAfter(copied.get());
+      Writers.beginAfter(repository, copied.get());
     }
   }
 
@@ -671,7 +673,9 @@ final class ClusterWorker {
         return now;
       }
       try {
-        return repository.newestBase(lineage).filter(base -> base.isBefore(now)).orElse(now);
+        return LogTail.newestBase(repository.log(lineage))
+            .filter(base -> base.isBefore(now))
+            .orElse(now);
       } catch (IOException | LodestoneException e) {
         LOG.atWarn()
             .setCause(e)

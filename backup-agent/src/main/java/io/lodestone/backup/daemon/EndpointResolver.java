@@ -14,8 +14,11 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.notes.OwnerRecords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -264,20 +267,17 @@ final class EndpointResolver {
     ConfiguredCluster cluster = ConfiguredCluster.here(Optional.of(plan.name()), configured);
     try {
       Lineage lineage =
-          repository
-              .forCluster(Optional.of(cluster))
-              .warningTo(warning -> {})
-              .resolver(clock)
+          new LineageResolver(
+                  repository.forCluster(Optional.of(cluster)).warningTo(warning -> {}), clock)
               .current();
-      if (!repository.owner(lineage).recognizes(cluster)) {
+      if (!new OwnerRecords(repository.origins()).read(lineage).recognizes(cluster)) {
         return List.of();
       }
       List<Known> lists = new ArrayList<>();
       // A timeline that began after the members were replaced does not have the first ones.
       for (Lineage timeline : Lists.reverse(repository.lineages())) {
         if (timeline.clusterId() == lineage.clusterId() && lists.size() < RECORDED_LISTS) {
-          repository
-              .source(timeline)
+          new RepositorySource(repository, timeline)
               .notes()
               .newest(MemberList.SERIES, MemberList.class, RECORDED_LISTS)
               .forEach(

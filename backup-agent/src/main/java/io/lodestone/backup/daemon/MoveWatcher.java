@@ -10,6 +10,7 @@ import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
@@ -147,9 +148,7 @@ final class MoveWatcher implements AutoCloseable {
       if (!plan.createsRepository() && !Repository.exists(store)) {
         return false;
       }
-      repository
-          .repositoryIn(store)
-          .successions()
+      new Successions(repository.repositoryIn(store))
           .recordMove(left, entered, revision, clock.instant());
     } catch (IOException | UncheckedIOException | UnreachableStoreException e) {
       LOG.atDebug().setCause(e).log("cannot record the move now; the backup reports that failure");

@@ -11,7 +11,10 @@ import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.repair.RepairNote;
@@ -73,12 +76,11 @@ final class RepairDelivery implements AutoCloseable {
       Repository repository = Repository.open(store, settings.repository().cipher());
       List<Lineage> lineages = new ArrayList<>(List.of(written.get()));
       if (!written.equals(lastRead)) {
-        Streams.findLast(repository.successions().before(written.get()).stream())
+        Streams.findLast(new Successions(repository).before(written.get()).stream())
             .ifPresent(lineages::add);
       }
       for (Lineage lineage : lineages) {
-        repository
-            .source(lineage)
+        new RepositorySource(repository, lineage)
             .notes()
             .newest(RepairNote.SERIES, RepairNote.class, 1)
             .forEach(note -> metrics.noticed(Notice.REPAIR, note.at()));
@@ -108,8 +110,7 @@ final class RepairDelivery implements AutoCloseable {
     try (ObjectStore store = opener.open()) {
       Repository repository =
           Repository.open(store, settings.repository().cipher()).forCluster(Optional.of(cluster));
-      repository
-          .source(repository.resolver(clock).current())
+      new RepositorySource(repository, new LineageResolver(repository, clock).current())
           .notes()
           .append(RepairNote.SERIES, note);
     }

@@ -10,6 +10,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.BaseSet;
+import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -75,7 +76,11 @@ final class RepositoryOpener {
         ConfiguredCluster.here(Optional.of(plan.name()), plan.source().endpoints());
     for (Lineage lineage : repository.lineages()) {
       if (lineage.clusterId() == history
-          || repository.owner(lineage).fit(cluster).compareTo(LineageOwner.Fit.UNKNOWN) > 0) {
+          || new OwnerRecords(repository.origins())
+                  .read(lineage)
+                  .fit(cluster)
+                  .compareTo(LineageOwner.Fit.UNKNOWN)
+              > 0) {
         return false;
       }
     }

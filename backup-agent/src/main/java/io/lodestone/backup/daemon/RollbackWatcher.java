@@ -217,11 +217,11 @@ final class RollbackWatcher implements AutoCloseable {
   }
 
   private RollbackCheck checkOf(Repository repository) {
-    return repository
-        .forCluster(
+    return new RollbackCheck(
+        repository.forCluster(
             Optional.of(
-                ConfiguredCluster.here(Optional.of(plan.name()), plan.source().endpoints())))
-        .rollbackCheck(clock);
+                ConfiguredCluster.here(Optional.of(plan.name()), plan.source().endpoints()))),
+        clock);
   }
 
   private void warnOfFailedLook(Exception failure) {

@@ -9,6 +9,7 @@ import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.OwnerRecords;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,14 +40,14 @@ final class StandbyCheck {
     this.repository = repository;
     this.history = Lineage.history(connection.clusterId(), plan.prefix());
     this.cluster = ConfiguredCluster.here(Optional.of(plan.name()), plan.source().endpoints());
-    this.ownership = repository.ownership(cluster, connection::range);
+    this.ownership = new Ownership(repository, cluster, connection::range);
   }
 
   /** Records this agent's description of the cluster, whose lease another agent holds. */
   void register() throws IOException {
     Optional<Lineage> newest = repository.newest(history);
     if (newest.isPresent()
-        && !repository.owner(newest.get()).recognizes(cluster)
+        && !new OwnerRecords(repository.origins()).read(newest.get()).recognizes(cluster)
         && ownership.admit(newest.get())) {
       ownership.record(newest.get());
     }
@@ -64,7 +65,7 @@ final class StandbyCheck {
     Optional<Lineage> newest = repository.newest(history);
     if (newest.isPresent()) {
       Optional<Instant> before = lastWrite;
-      lastWrite = repository.tail(newest.get()).map(LogTail::at);
+      lastWrite = LogTail.read(repository.log(newest.get())).map(LogTail::at);
       if (before.isPresent() && !before.equals(lastWrite)) {
         ownership.refuseIfDifferent(newest.get());
       }

@@ -23,6 +23,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopy;
 import io.lodestone.repository.RepositoryCopyReport;
 import io.lodestone.repository.RepositoryCopySettings;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.SourceHash;
@@ -32,6 +33,7 @@ import io.lodestone.repository.maintenance.CompactBackup;
 import io.lodestone.repository.maintenance.ExpireBackup;
 import io.lodestone.repository.maintenance.SynthesizeBase;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
 import java.io.IOException;
@@ -273,7 +275,8 @@ final class TaskActions {
   private void verify(long clusterId) throws IOException, InterruptedException {
     try (Repository repository = open()) {
       VerifyReport found =
-          repository.verify(newest(repository, clusterId), VerifyReport.Progress.NONE);
+          RepositoryVerifier.verify(
+              repository, newest(repository, clusterId), VerifyReport.Progress.NONE);
       if (!found.isIntact()) {
         throw new LodestoneException(
             Quantities.count(found.problems().size(), "object is", "objects are")
@@ -332,7 +335,7 @@ final class TaskActions {
       throws IOException {
     SourceHashPolicy hashes = plan.flush().hashes();
     Optional<ResumePosition.End> end =
-        repository.lastPosition(lineage).flatMap(ResumePosition::end);
+        ResumePosition.last(repository.log(lineage)).flatMap(ResumePosition::end);
     if (end.isEmpty() || hashes.interval().isEmpty()) {
       return;
     }
@@ -376,7 +379,7 @@ final class TaskActions {
   }
 
   private void predict(Repository repository, Lineage lineage) throws IOException {
-    repository.forReport().restoreSeconds(lineage).ifPresent(metrics::predicted);
+    RepositorySource.restoreSeconds(repository.forReport(), lineage).ifPresent(metrics::predicted);
   }
 
   private void defragment() throws InterruptedException {

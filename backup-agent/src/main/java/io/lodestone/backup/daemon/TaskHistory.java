@@ -7,8 +7,12 @@ import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.inspect.InspectionHistory;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.TaskRecord;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,16 +52,16 @@ final class TaskHistory {
   void load() {
     attempt(
         (repository, lineage) -> {
-          Optional<TaskRecord> stored = repository.taskRecord(lineage);
+          Optional<TaskRecord> stored = new CheckResults(repository.log(lineage)).tasks();
           // Builds up to 94ec5324 kept no record. A base that this agent has just stored ran no
           // task.
           if (stored.isEmpty() && metrics.basesStored() == 0 && isScheduled(ScheduledTask.BASE)) {
-            repository
-                .newestBase(lineage)
+            LogTail.newestBase(repository.log(lineage))
                 .ifPresent(at -> metrics.succeededEarlier(ScheduledTask.BASE, at, 0));
           }
           merge(repository, lineage, stored);
-          repository.forReport().restoreSeconds(lineage).ifPresent(metrics::predicted);
+          RepositorySource.restoreSeconds(repository.forReport(), lineage)
+              .ifPresent(metrics::predicted);
           if (isScheduled(ScheduledTask.INSPECT)) {
             new InspectionHistory(repository).newest(lineage, 1).forEach(metrics::inspectedEarlier);
           }
@@ -66,7 +70,9 @@ final class TaskHistory {
 
   /** Stores the times that the metrics have. */
   void save() {
-    attempt((repository, lineage) -> merge(repository, lineage, repository.taskRecord(lineage)));
+    attempt(
+        (repository, lineage) ->
+            merge(repository, lineage, new CheckResults(repository.log(lineage)).tasks()));
   }
 
   private boolean isScheduled(ScheduledTask task) {
@@ -77,14 +83,14 @@ final class TaskHistory {
       throws IOException {
     metrics.mergeTasks(stored.orElseGet(() -> new TaskRecord(clock.instant(), List.of())));
     // A setup or a person may have run a drill too.
-    repository
-        .lastProof(lineage)
+    new DrillProofs(repository.log(lineage))
+        .last()
         .ifPresent(
             proof ->
                 metrics.succeededEarlier(ScheduledTask.DRILL, proof.provedAt(), proof.seconds()));
     Optional<TaskRecord> merged = metrics.taskRecord();
     if (!merged.equals(stored)) {
-      repository.recordTasks(lineage, merged.orElseThrow());
+      new CheckResults(repository.log(lineage)).setTasks(merged.orElseThrow());
     }
   }
 

@@ -11,6 +11,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Mark;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.DeclineTracker;
@@ -19,6 +20,7 @@ import io.lodestone.repository.deletions.DeletionHistory.Alarm;
 import io.lodestone.repository.deletions.DeletionJudge;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.deletions.MassDeletion;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.time.Clock;
@@ -210,7 +212,8 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     long revision = start.widest().before();
     Instant until = found.at().plus(policy.keep()).truncatedTo(ChronoUnit.SECONDS);
     try {
-      repository.markUntil(found.lineage(), revision, until, clock);
+      new Marks(repository.log(found.lineage()))
+          .set(new Mark(revision, clock.instant(), Optional.of(until)));
       OptionalWrites.tryWrite(
           "the deletion",
           LOG::warn,

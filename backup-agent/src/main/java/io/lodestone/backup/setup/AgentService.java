@@ -41,8 +41,7 @@ public record AgentService(AgentUnit unit) {
     try (ObjectStore store = stored.open()) {
       Repository repository = Repository.open(store, stored.cipher());
       Stopwatch waited = Stopwatch.createStarted();
-      while (repository
-          .tail(setup.lineage())
+      while (LogTail.read(repository.log(setup.lineage()))
           .filter(tail -> tail.at().isAfter(time))
           .flatMap(LogTail::writer)
           .filter(

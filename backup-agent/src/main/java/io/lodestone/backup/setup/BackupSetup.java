@@ -21,6 +21,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MemberLocator;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.keys.Keyset;
@@ -470,14 +471,14 @@ public final class BackupSetup {
   private boolean prepareRepository() throws IOException {
     try (ObjectStore store = ObjectStores.open(repository, credentials)) {
       Repository opened = Repository.openOrCreate(store);
-      Optional<BucketReport> bucket = opened.checkBucket();
+      Optional<BucketReport> bucket = opened.store().checkBucket();
       bucket.ifPresent(BucketReport::requireSafe);
       if (bucket.isPresent()) {
         new ProbeObjects().requireLargeUpload(store);
       }
       boolean used = !opened.lineages().isEmpty();
       if (!used && ObjectStores.isRemote(repository)) {
-        opened.upgradeFormat();
+        opened.root().announceNotices();
       }
       steps.accept(
           store.location()
@@ -578,9 +579,9 @@ public final class BackupSetup {
 
   /** A drill proves nothing while it is unknown which member is right. */
   private void reportMembers(Repository opened, Lineage lineage) throws IOException {
-    for (BackupVerdict.Finding finding : opened.verdict(lineage).findings()) {
+    for (BackupVerdict.Finding finding : BackupVerdict.read(opened, lineage).findings()) {
       boolean diverged = finding.kind() == BackupVerdict.Kind.MEMBER_DIVERGED;
-      if (diverged && opened.memberChecks(lineage).read().open().isPresent()) {
+      if (diverged && new MemberChecks(opened.log(lineage)).read().open().isPresent()) {
         throw new CorruptDataException(finding.text(), finding.hint());
       }
       if (diverged || finding.kind() == BackupVerdict.Kind.MEMBER_EXCLUDED) {

@@ -13,7 +13,10 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.machine.units.InstalledAgent;
@@ -63,13 +66,8 @@ enum BackupWait {
         if (forward != CorruptAlarm.isInStatus(destination)) {
           EtcdConnection left = forward ? source : destination;
           EtcdConnection entered = forward ? destination : source;
-          repository
-              .successions()
-              .recordMove(
-                  left.clusterId().value(),
-                  entered.clusterId().value(),
-                  left.revision(),
-                  Instant.now());
+          new Successions(repository)
+              .recordMove(left.clusterId().value(), entered.clusterId().value(), left.revision(), Instant.now());
         }
       } catch (UnavailableException e) {
         // A side was never started, or is lost. Without a record, the order follows from the
@@ -91,10 +89,9 @@ enum BackupWait {
         poll(
             () -> {
               Optional<Lineage> own =
-                  repository.newestOwnedBy(history, identity, connection::range);
+                  new Ownership(repository, identity, connection::range).newest(history);
               return own.isPresent()
-                  && repository
-                      .tail(own.get())
+                  && LogTail.read(repository.log(own.get()))
                       .filter(
                           tail ->
                               tail.revision() >= revision

@@ -6,6 +6,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
@@ -43,7 +44,8 @@ final class EarlierSetup {
                           file
                               + " already contains settings, but their repository has no backup of this cluster",
                           "move that file away, and run this again"));
-      long proved = repository.lastProof(lineage).map(DrillProof::revision).orElse(0L);
+      long proved =
+          new DrillProofs(repository.log(lineage)).last().map(DrillProof::revision).orElse(0L);
       return new BackupSetup.Result(settings, named.keyset(), lineage, proved, List.of());
     }
   }

@@ -4,26 +4,35 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupJudge;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ForeignBackupException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageOwner;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Mark;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.PredecessorRetention;
 import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.Succession;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.UnmarkRemedy;
 import io.lodestone.repository.state.SeenEntries;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.restore.settings.AgentSettings;
 import java.io.IOException;
 import java.time.Clock;
@@ -140,11 +149,11 @@ public record BackupStatus(
       throws IOException {
     Lineage recorded;
     try {
-      recorded = repository.warningTo(warning -> {}).resolver(clock).current();
+      recorded = new LineageResolver(repository.warningTo(warning -> {}), clock).current();
     } catch (LineageChoiceException e) {
       return askCluster(cluster, variables, repository).orElseThrow(() -> e);
     }
-    return isKnown(cluster, repository.owner(recorded))
+    return isKnown(cluster, new OwnerRecords(repository.origins()).read(recorded))
         ? recorded
         : askCluster(cluster, variables, repository).orElse(recorded);
   }
@@ -163,7 +172,7 @@ public record BackupStatus(
     try (EtcdConnection connection =
         EtcdConnection.open(ClusterValues.source(cluster, variables))) {
       long history = Lineage.history(connection.clusterId(), ClusterValues.prefix(cluster));
-      own = repository.newestOwnedBy(history, cluster.identity(), connection::range);
+      own = new Ownership(repository, cluster.identity(), connection::range).newest(history);
     } catch (ForeignBackupException e) {
       throw e;
     } catch (LodestoneException e) {
@@ -188,7 +197,7 @@ public record BackupStatus(
     BackupVerdict verdict =
         BackupJudge.verdict(repository, lineage, seen, ClusterValues.limits(cluster), clock);
     requireReadable(verdict);
-    LineageDescription stored = repository.describe(lineage);
+    LineageDescription stored = RepositoryDescriber.describe(repository, lineage);
     Instant now = clock.instant();
     List<Remark> problems = new ArrayList<>();
     List<Remark> warnings = new ArrayList<>();
@@ -205,7 +214,7 @@ public record BackupStatus(
     CertificateExpiry.warnings(
             cluster.source().tls().certificateFile(), cluster.source().tls().caFile(), now)
         .forEach(text -> warnings.add(remark(text, CertificateExpiry.HINT)));
-    MemberWarnings members = MemberWarnings.read(repository.source(lineage).notes());
+    MemberWarnings members = MemberWarnings.read(new RepositorySource(repository, lineage).notes());
     warnings.addAll(members.warnings());
     warnings.addAll(RepairWarnings.read(repository, lineage, earlier, now));
     RecoveryStatus recovery =
@@ -216,14 +225,14 @@ public record BackupStatus(
             now);
     warnings.addAll(recovery.missing());
     warnings.addAll(deletions(repository, lineage, now));
-    LineageOwner owner = repository.owner(lineage);
+    LineageOwner owner = new OwnerRecords(repository.origins()).read(lineage);
     if (!isKnown(cluster, owner)) {
       warnings.add(
           remark(
               "this is the backup of " + owner.describe(),
               "make sure that these settings mean the same cluster"));
     }
-    Coverage coverage = Coverage.of(stored, repository.restorable(verdict));
+    Coverage coverage = Coverage.of(stored, RepositoryDescriber.restorable(repository, verdict));
     return new BackupStatus(
         verdict,
         coverage.ranges().stream().map(Range::from).findFirst(),
@@ -233,9 +242,9 @@ public record BackupStatus(
         warnings,
         coverage,
         earlier,
-        RequestEstimate.of(stored, repository.isUpgraded())
+        RequestEstimate.of(stored, repository.root().requiresNotices())
             .filter(any -> ObjectStores.isRemote(repository.location())),
-        repository.lastRehearsal(lineage),
+        new CheckResults(repository.log(lineage)).rehearsal(),
         recovery,
         repository.isEncrypted(lineage));
   }
@@ -254,13 +263,16 @@ public record BackupStatus(
   private static List<Earlier> earlier(Repository repository, Lineage current, Clock clock)
       throws IOException {
     List<Earlier> earlier = new ArrayList<>();
-    List<PredecessorRetention.Predecessor> predecessors = repository.predecessors(current).list();
+    List<PredecessorRetention.Predecessor> predecessors =
+        new PredecessorRetention(repository, current).list();
     Map<Lineage, Succession> endings =
-        predecessors.isEmpty() ? Map.of() : repository.successions().endings(current);
+        predecessors.isEmpty() ? Map.of() : new Successions(repository).endings(current);
     for (PredecessorRetention.Predecessor one : predecessors) {
-      BackupVerdict verdict = repository.audit(one.lineage(), clock).run();
+      BackupVerdict verdict = new BackupAudit(repository, one.lineage(), clock).run();
       Coverage coverage =
-          Coverage.of(repository.describe(one.lineage()), repository.restorable(verdict));
+          Coverage.of(
+              RepositoryDescriber.describe(repository, one.lineage()),
+              RepositoryDescriber.restorable(repository, verdict));
       Optional<Succession> endedBy = Optional.ofNullable(endings.get(one.lineage()));
       earlier.add(0, new Earlier(coverage, verdict.proved(), one.keptBecause(), endedBy));
     }
@@ -279,7 +291,7 @@ public record BackupStatus(
   private static List<Remark> deletions(Repository repository, Lineage lineage, Instant now)
       throws IOException {
     List<Remark> warnings = new ArrayList<>();
-    List<Mark> marks = repository.marks(lineage);
+    List<Mark> marks = new Marks(repository.log(lineage)).list();
     Map<Long, DeletionIncident> deleted =
         marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).byRevision();
     for (Mark mark : marks) {

@@ -7,6 +7,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.RecordedMembers;
@@ -44,7 +45,7 @@ public record RecoveryStatus(
       Lineage lineage = BackupStatus.lineageOf(cluster, variables, repository, clock);
       return of(
           repository.fileSets(),
-          MemberWarnings.read(repository.source(lineage).notes()).voters(),
+          MemberWarnings.read(new RepositorySource(repository, lineage).notes()).voters(),
           clock.instant(),
           clock.instant());
     }

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.repair.RepairNote;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,19 +41,16 @@ final class RepairWarnings {
   private static List<BackupStatus.Remark> read(
       Repository repository, Lineage lineage, Instant since) throws IOException {
     try {
-      return repository
-          .source(lineage)
-          .notes()
-          .newest(RepairNote.SERIES, RepairNote.class, MOST_OF_LINEAGE)
-          .stream()
-          .filter(note -> note.at().isAfter(since))
-          .map(
-              note ->
-                  new BackupStatus.Remark(
-                      "at " + Quantities.time(note.at()) + ", " + note.text(),
-                      "find out why, and check that member's disk",
-                      List.of()))
-          .toList();
+      return new RepositorySource(repository, lineage)
+          .notes().newest(RepairNote.SERIES, RepairNote.class, MOST_OF_LINEAGE).stream()
+              .filter(note -> note.at().isAfter(since))
+              .map(
+                  note ->
+                      new BackupStatus.Remark(
+                          "at " + Quantities.time(note.at()) + ", " + note.text(),
+                          "find out why, and check that member's disk",
+                          List.of()))
+              .toList();
     } catch (LodestoneException e) {
       return List.of(
           new BackupStatus.Remark(

@@ -13,6 +13,7 @@ import io.lodestone.inspect.space.ReclaimRemedy;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.ForeignBackupException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.access.AgentVariables;
@@ -98,10 +99,11 @@ public final class SavedBackups implements AutoCloseable {
     Optional<Lineage> own;
     try {
       own =
-          repository.newestOwnedBy(
-              Lineage.history(running.clusterId(), prefix),
-              ConfiguredCluster.here(Optional.empty(), running.endpoints()),
-              running::range);
+          new Ownership(
+                  repository,
+                  ConfiguredCluster.here(Optional.empty(), running.endpoints()),
+                  running::range)
+              .newest(Lineage.history(running.clusterId(), prefix));
     } catch (ForeignBackupException e) {
       return reclaim; // It is the backup of another cluster that has the same id.
     }

@@ -16,16 +16,22 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.backup.StopCondition;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -95,7 +101,7 @@ class AgentDaemonTest {
 
   private LineageDescription described() throws Exception {
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
-      return opened.describe().lineages().get(0);
+      return RepositoryDescriber.describe(opened).lineages().get(0);
     }
   }
 
@@ -140,7 +146,8 @@ class AgentDaemonTest {
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
       assertThat(opened.lineages()).hasSize(2);
-      assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
     }
   }
 
@@ -164,7 +171,7 @@ class AgentDaemonTest {
           .until(() -> described().lastSeq() > 0 && proved(keys).isPresent());
     }
     try (Repository blind = Repository.open(ObjectStores.open(repository()))) {
-      RepositorySource history = blind.source(blind.lineages().get(0));
+      RepositorySource history = new RepositorySource(blind, blind.lineages().get(0));
       assertThatThrownBy(
               () -> {
                 try (RevisionStream stream = history.openAtBase(Reason.INITIAL)) {
@@ -190,7 +197,8 @@ class AgentDaemonTest {
       agent.awaitMetric("lodestone_agent_proved_revision{cluster=\"prod\"}", (double) revision);
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
-      assertThat(opened.newestSourceHash(opened.lineages().get(0))).isEmpty();
+      assertThat(new SourceHashes(opened.log(opened.lineages().get(0))).newestComparable())
+          .isEmpty();
     }
   }
 
@@ -204,17 +212,18 @@ class AgentDaemonTest {
       try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
         Lineage lineage = opened.lineages().get(0);
 
-        opened.keepSourceHash(lineage, new SourceHash(revision, -1, 1, "source", Instant.now()));
+        new SourceHashes(opened.log(lineage))
+            .keep(new SourceHash(revision, -1, 1, "source", Instant.now()));
 
         agent.awaitMetric("lodestone_agent_task_failing{cluster=\"prod\",task=\"drill\"}", 1);
-        assertThat(opened.verdict(lineage).problem()).isPresent();
+        assertThat(BackupVerdict.read(opened, lineage).problem()).isPresent();
       }
     }
   }
 
   private Optional<DrillProof> proved(Keyset keys) throws Exception {
     try (Repository opened = Repository.open(ObjectStores.open(repository()), keys)) {
-      return opened.lastProof(opened.lineages().get(0));
+      return new DrillProofs(opened.log(opened.lineages().get(0))).last();
     }
   }
 
@@ -294,7 +303,8 @@ class AgentDaemonTest {
     }
     assertThat(described().gaps()).isEmpty();
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
-      assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
     }
   }
 
@@ -336,8 +346,9 @@ class AgentDaemonTest {
       }
     }
     try (Repository opened = Repository.open(ObjectStores.open(copy))) {
-      assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
-      LineageDescription described = opened.describe().lineages().get(0);
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
+      LineageDescription described = RepositoryDescriber.describe(opened).lineages().get(0);
       assertThat(described.bases()).as("carried on, not begun anew").hasSize(1);
       assertThat(described.gaps()).isEmpty();
     }
@@ -348,7 +359,7 @@ class AgentDaemonTest {
       return 0;
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository))) {
-      return opened.describe().lineages().stream()
+      return RepositoryDescriber.describe(opened).lineages().stream()
           .flatMap(lineage -> lineage.ranges().stream())
           .mapToLong(range -> range.lastRevision())
           .max()
@@ -403,8 +414,8 @@ class AgentDaemonTest {
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
       for (Lineage lineage : opened.lineages()) {
-        assertThat(opened.describe().lineages()).hasSize(2);
-        assertThat(opened.lastPosition(lineage).orElseThrow().end()).isPresent();
+        assertThat(RepositoryDescriber.describe(opened).lineages()).hasSize(2);
+        assertThat(ResumePosition.last(opened.log(lineage)).orElseThrow().end()).isPresent();
       }
     }
   }
@@ -431,7 +442,7 @@ class AgentDaemonTest {
     List<StreamItem> items = new ArrayList<>();
     try (Repository opened = Repository.open(ObjectStores.open(repository()));
         RevisionStream stream =
-            opened.source(opened.lineages().get(0)).openAtBase(Reason.REQUESTED)) {
+            new RepositorySource(opened, opened.lineages().get(0)).openAtBase(Reason.REQUESTED)) {
       for (StreamItem item = stream.next();
           !(item instanceof StreamItem.End);
           item = stream.next()) {
@@ -563,7 +574,8 @@ class AgentDaemonTest {
       }
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
-      assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
     }
   }
 

@@ -14,12 +14,15 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.backup.StopCondition;
 import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
@@ -132,15 +135,15 @@ final class AgentDamageTest {
               try (Repository repository =
                   Repository.open(ObjectStores.open(folder.resolve(name).toString()))) {
                 Lineage lineage =
-                    repository
-                        .resolver(Clock.systemUTC())
+                    new LineageResolver(repository, Clock.systemUTC())
                         .toRestore(RecoveryTarget.NEWEST)
                         .lineage();
-                assertThat(repository.verify(lineage, VerifyReport.Progress.NONE).problems())
+                assertThat(
+                        RepositoryVerifier.verify(repository, lineage, VerifyReport.Progress.NONE)
+                            .problems())
                     .isEmpty();
                 assertThat(
-                        repository
-                            .contents(lineage, folder)
+                        new BackupContents(repository, lineage, folder)
                             .get(ByteString.copyFromUtf8("d"), revision))
                     .isPresent();
               }

@@ -14,6 +14,7 @@ import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
@@ -21,6 +22,8 @@ import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -130,7 +133,7 @@ class AgentTroubleTest {
 
   private static List<Reason> basesOf(String repository) throws Exception {
     try (Repository opened = Repository.open(ObjectStores.open(repository))) {
-      return opened.describe().lineages().get(0).bases().stream()
+      return RepositoryDescriber.describe(opened).lineages().get(0).bases().stream()
           .map(BaseDescription::reason)
           .toList();
     }
@@ -149,7 +152,7 @@ class AgentTroubleTest {
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository))) {
       assertThat(opened.lineages()).hasSize(2);
-      assertThat(opened.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).isIntact()).isTrue();
     }
   }
 
@@ -319,8 +322,9 @@ class AgentTroubleTest {
           new ObjectStoreCredentials(server.accessKey(), server.secretKey());
       String address = "s3://" + server.bucket() + "/backups?endpoint=" + server.endpoint();
       try (Repository opened = Repository.open(ObjectStores.open(address, keys))) {
-        assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
-        assertThat(opened.describe().lineages().get(0).gaps()).isEmpty();
+        assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+            .isEmpty();
+        assertThat(RepositoryDescriber.describe(opened).lineages().get(0).gaps()).isEmpty();
       }
     }
   }
@@ -356,13 +360,14 @@ class AgentTroubleTest {
       }
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository), right)) {
-      assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
     }
   }
 
   private static long lastSeq(String repository) throws IOException {
     try (Repository opened = Repository.open(ObjectStores.open(repository))) {
-      return opened.describe().lineages().get(0).lastSeq();
+      return RepositoryDescriber.describe(opened).lineages().get(0).lastSeq();
     }
   }
 
@@ -387,13 +392,15 @@ class AgentTroubleTest {
       agent.stop();
 
       try (Repository opened = Repository.open(ObjectStores.open(repository))) {
-        assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
-        LineageDescription described = opened.describe().lineages().get(0);
+        assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+            .isEmpty();
+        LineageDescription described = RepositoryDescriber.describe(opened).lineages().get(0);
         assertThat(described.gaps()).isEmpty();
         assertThat(described.ranges()).hasSize(1);
         assertThat(described.ranges().get(0).lastRevision()).isEqualTo(last);
         Instant now = Instant.now();
-        assertThat(opened.source(described.lineage()).at(now).until()).hasValue(after);
+        assertThat(new RepositorySource(opened, described.lineage()).at(now).until())
+            .hasValue(after);
       }
     }
   }

@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.notify.WebhookServer;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.Restore;
@@ -107,7 +108,7 @@ final class DiskReserveTest {
                   new RepositoryDrill(repository, disk.root(), Optional.empty(), rows -> {})
                       .run(lineage))
           .hasMessageContaining(REFUSAL);
-      assertThat(repository.verdict(lineage).problem()).isEmpty();
+      assertThat(BackupVerdict.read(repository, lineage).problem()).isEmpty();
     }
     assertThat(disk.root().toFile().getUsableSpace()).isEqualTo(FREE_BYTES);
 

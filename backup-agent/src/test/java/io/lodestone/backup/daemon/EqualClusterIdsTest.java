@@ -13,6 +13,8 @@ import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.ForeignBackupException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.LineageCopier;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Ownership;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
@@ -20,6 +22,7 @@ import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.sandbox.EtcdCluster;
@@ -120,7 +123,7 @@ final class EqualClusterIdsTest {
 
     assertThatThrownBy(backup(mill).named("mill")::run).isInstanceOf(ForeignBackupException.class);
     assertThat(backup(shop).named("shop").run().lineage()).isEqualTo(lineage);
-    assertThat(repository.owner(lineage).name()).contains("shop");
+    assertThat(new OwnerRecords(repository.origins()).read(lineage).name()).contains("shop");
   }
 
   @Test
@@ -132,12 +135,13 @@ final class EqualClusterIdsTest {
     Path owner = folder.resolve("repository/lineages/" + lineage + "/owner.json");
     Files.writeString(
         owner, Files.readString(owner).replace('"' + ThisHost.name() + '"', "\"elsewhere\""));
-    assertThat(repository.owner(lineage).describe()).contains("on elsewhere");
+    assertThat(new OwnerRecords(repository.origins()).read(lineage).describe())
+        .contains("on elsewhere");
 
     backup(shop).named("store").run();
 
     assertThat(repository.lineages()).containsExactly(lineage);
-    assertThat(repository.resolver(CLOCK).describe(lineage)).contains("cluster store");
+    assertThat(new LineageResolver(repository, CLOCK).describe(lineage)).contains("cluster store");
     assertThat(toRestore("shop", shop)).isEqualTo(lineage);
   }
 
@@ -167,13 +171,14 @@ final class EqualClusterIdsTest {
     try (Repository copy =
         Repository.openOrCreate(ObjectStores.open("file:" + folder.resolve("copy")))) {
       for (Lineage lineage : repository.lineages()) {
-        repository.copyTo(
+        LineageCopier.copy(
+            repository,
             copy,
             lineage,
             new RepositoryCopySettings(
                 WriterIdentity.here("copy"), 1, WriterSettings.DEFAULT, bytes -> {}));
       }
-      assertThat(copy.resolver(CLOCK).naming(Optional.of("cluster:farm")).current())
+      assertThat(new LineageResolver(copy, CLOCK).naming(Optional.of("cluster:farm")).current())
           .isEqualTo(ofFarm);
     }
   }
@@ -186,13 +191,13 @@ final class EqualClusterIdsTest {
     ConfiguredCluster second = new ConfiguredCluster(first.name(), "two", first.endpoints());
     try (EtcdConnection connection =
         EtcdConnection.open(ClientOptions.of(mill.endpoints().get(0)))) {
-      repository.ownership(first, connection::range).record(lineage);
-      Ownership ownership = repository.ownership(second, connection::range);
+      new Ownership(repository, first, connection::range).record(lineage);
+      Ownership ownership = new Ownership(repository, second, connection::range);
 
       assertThatThrownBy(() -> ownership.refuseIfDifferent(lineage))
           .isInstanceOf(ForeignBackupException.class);
       assertThatThrownBy(() -> ownership.admit(lineage)).isInstanceOf(ForeignBackupException.class);
-      assertThat(repository.owner(lineage).recognizes(first)).isTrue();
+      assertThat(new OwnerRecords(repository.origins()).read(lineage).recognizes(first)).isTrue();
     }
   }
 
@@ -237,9 +242,8 @@ final class EqualClusterIdsTest {
   }
 
   private Lineage toRestore(String name, EtcdCluster etcd) throws IOException {
-    return repository
-        .forCluster(Optional.of(settings(name, etcd).identity()))
-        .resolver(CLOCK)
+    return new LineageResolver(
+            repository.forCluster(Optional.of(settings(name, etcd).identity())), CLOCK)
         .toRestore(RecoveryTarget.NEWEST)
         .lineage();
   }

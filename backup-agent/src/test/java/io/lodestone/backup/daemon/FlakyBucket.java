@@ -58,8 +58,7 @@ record FlakyBucket(S3Server server, FlakyTcpProxy line, Keyset keyset, Path fold
   static List<Long> ends(Repository repository) throws IOException {
     List<Long> ends = new ArrayList<>();
     for (Lineage lineage : repository.lineages()) {
-      repository
-          .lastPosition(lineage)
+      ResumePosition.last(repository.log(lineage))
           .flatMap(ResumePosition::end)
           .ifPresent(end -> ends.add(end.revision()));
     }

@@ -13,8 +13,10 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.divergence.DivergedMember;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -53,9 +55,9 @@ final class LargeDivergedMemberTest {
         agent.awaitMetric("lodestone_agent_inspection_differing_members{cluster=\"prod\"}", 1);
         await()
             .atMost(PATIENCE)
-            .until(() -> repository.memberChecks(lineage).read().open().isEmpty());
+            .until(() -> new MemberChecks(repository.log(lineage)).read().open().isEmpty());
       }
-      assertThat(repository.memberChecks(lineage).read().excluded())
+      assertThat(new MemberChecks(repository.log(lineage)).read().excluded())
           .extracting(DivergedMember::name)
           .containsExactly("m1");
 
@@ -63,7 +65,8 @@ final class LargeDivergedMemberTest {
       try (RunningDaemon agent = agent(String.join(",", etcd.endpoints()), "drill")) {
         agent.awaitMetric("lodestone_agent_proved_revision{cluster=\"prod\"}", 1);
       }
-      assertThat(repository.lastProof(lineage).map(DrillProof::source)).contains(true);
+      assertThat(new DrillProofs(repository.log(lineage)).last().map(DrillProof::source))
+          .contains(true);
       for (Endpoint member : cluster.endpoints()) {
         assertThat(cluster.metrics().sums(member, Set.of(HASHES))).containsEntry(HASHES, 0.0);
       }

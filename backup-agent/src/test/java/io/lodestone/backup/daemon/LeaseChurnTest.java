@@ -15,11 +15,14 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
@@ -93,8 +96,9 @@ final class LeaseChurnTest {
       }
     }
     try (Repository opened = Repository.open(ObjectStores.open(repository))) {
-      assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
-      assertThat(opened.describe().lineages().get(0).gaps()).isEmpty();
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
+      assertThat(RepositoryDescriber.describe(opened).lineages().get(0).gaps()).isEmpty();
     }
   }
 
@@ -156,7 +160,10 @@ final class LeaseChurnTest {
 
   private static Set<Long> backedUp(Repository opened, Lineage lineage) throws Exception {
     Map<LeaseId, ?> leases =
-        opened.lastPosition(lineage).flatMap(ResumePosition::end).orElseThrow().leases();
+        ResumePosition.last(opened.log(lineage))
+            .flatMap(ResumePosition::end)
+            .orElseThrow()
+            .leases();
     Set<Long> ids = new TreeSet<>();
     leases.keySet().forEach(id -> ids.add(id.value()));
     return ids;
@@ -164,8 +171,7 @@ final class LeaseChurnTest {
 
   private List<KeyValue> rows(Repository opened, Lineage lineage, long revision) throws Exception {
     List<KeyValue> rows = new ArrayList<>();
-    opened
-        .contents(lineage, folder)
+    new BackupContents(opened, lineage, folder)
         .rows(KeyRange.all(), revision, row -> rows.add(row.keyValue()));
     rows.sort(
         Comparator.comparing(KeyValue::getKey, ByteString.unsignedLexicographicalComparator()));

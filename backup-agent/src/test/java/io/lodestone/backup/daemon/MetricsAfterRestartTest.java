@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.backup.StopCondition;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.sandbox.EtcdCluster;
@@ -97,8 +98,7 @@ final class MetricsAfterRestartTest {
     OneCapture.run(etcd, repository(), Duration.ofHours(-3), StopCondition.BASE);
     Instant repaired = Instant.ofEpochSecond(1_700_000_000);
     try (Repository stored = Repository.open(ObjectStores.open(repository()))) {
-      stored
-          .source(stored.lineages().get(0))
+      new RepositorySource(stored, stored.lineages().get(0))
           .notes()
           .append(RepairNote.SERIES, new RepairNote(repaired, "was repaired"));
     }

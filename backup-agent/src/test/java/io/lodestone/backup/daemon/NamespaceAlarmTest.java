@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.AmbiguousDeletionException;
@@ -73,7 +74,7 @@ final class NamespaceAlarmTest {
         List<AmbiguousDeletionException.Candidate> candidates =
             catchThrowableOfType(
                     AmbiguousDeletionException.class,
-                    () -> repository.resolver(Clock.systemUTC()).toRestore(last))
+                    () -> new LineageResolver(repository, Clock.systemUTC()).toRestore(last))
                 .candidates();
         assertThat(Long.parseLong(candidates.get(0).at())).isGreaterThanOrEqualTo(beforeLast);
         assertThat(candidates).hasSizeGreaterThan(1);

@@ -7,6 +7,8 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Files;
@@ -96,7 +98,8 @@ final class PrefixAgentTest {
         .extracting(tenant -> tenant.prefix().orElseThrow().toStringUtf8())
         .containsExactlyInAnyOrder("/one/", "/two/");
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
-      assertThat(opened.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(opened, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
     }
   }
 
@@ -106,7 +109,7 @@ final class PrefixAgentTest {
 
   private List<LineageDescription> described() throws Exception {
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
-      return opened.describe().lineages();
+      return RepositoryDescriber.describe(opened).lineages();
     }
   }
 }

@@ -20,14 +20,18 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.chain.LiveLeases;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.journal.Journal;
 import io.lodestone.repository.journal.JournalFolder;
 import io.lodestone.repository.journal.JournalLocation;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.LeaseState;
@@ -120,7 +124,7 @@ final class RestartDuringOutageTest {
     assertUnbrokenUpTo(last);
     Lineage lineage = repository.lineages().get(0);
     for (Map.Entry<Long, Instant> point : newestAt.entrySet()) {
-      assertThat(repository.source(lineage).at(point.getValue()).revision())
+      assertThat(new RepositorySource(repository, lineage).at(point.getValue()).revision())
           .isEqualTo(point.getKey());
     }
     List<Long> points = List.copyOf(newestAt.keySet());
@@ -135,7 +139,8 @@ final class RestartDuringOutageTest {
                   .attest(lineage, last))
           .isPresent();
     }
-    assertThat(repository.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).problems())
+        .isEmpty();
   }
 
   @Test
@@ -212,15 +217,17 @@ final class RestartDuringOutageTest {
     startAgent("a");
     awaitEnds(put("in the base"));
     Lineage lineage = repository.lineages().get(0);
-    SOON.until(() -> !JournalLocation.read(repository.source(lineage).notes()).isEmpty());
+    SOON.until(
+        () -> !JournalLocation.read(new RepositorySource(repository, lineage).notes()).isEmpty());
     bucket.line().cut();
     long last = writeUntilJournaled();
-    assertThat(JournalLocation.read(repository.source(lineage).notes()).get(0).folder())
+    assertThat(
+            JournalLocation.read(new RepositorySource(repository, lineage).notes()).get(0).folder())
         .isEqualTo(journalFiles().get(0).getParent());
     source.member(0).kill();
 
-    repository
-        .openWriter(
+    Writers.open(
+            repository,
             lineage.clusterId(),
             WriterIdentity.ofRecovery(),
             TakeoverTimeout.FORCED,
@@ -279,7 +286,9 @@ final class RestartDuringOutageTest {
   private Map<LeaseId, LeaseState> leasesAt(long revision) throws Exception {
     LiveLeases leases = new LiveLeases();
     try (RevisionStream restored =
-        repository.source(repository.lineages().get(0)).at(revision).openAtBase(Reason.INITIAL)) {
+        new RepositorySource(repository, repository.lineages().get(0))
+            .at(revision)
+            .openAtBase(Reason.INITIAL)) {
       for (StreamItem item = restored.next();
           !(item instanceof StreamItem.End);
           item = restored.next()) {
@@ -293,7 +302,9 @@ final class RestartDuringOutageTest {
   private void assertUnbrokenUpTo(long revision) throws IOException {
     awaitEnds(revision);
     SOON.untilAsserted(() -> assertThat(journalFiles()).isEmpty());
-    assertThat(Iterables.getOnlyElement(repository.describe().lineages()).bases()).hasSize(1);
+    assertThat(
+            Iterables.getOnlyElement(RepositoryDescriber.describe(repository).lineages()).bases())
+        .hasSize(1);
   }
 
   private void awaitEnds(Long... revisions) {

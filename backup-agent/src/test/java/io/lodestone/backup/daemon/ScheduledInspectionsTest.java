@@ -10,6 +10,8 @@ import io.lodestone.inspect.InspectionRun;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
@@ -141,8 +143,9 @@ final class ScheduledInspectionsTest {
     }
     for (String name : List.of("prod", "copy")) {
       try (Repository repository = open(name)) {
-        assertThat(repository.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
-        assertThat(repository.describe().lineages().get(0).ranges()).hasSize(1);
+        assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).problems())
+            .isEmpty();
+        assertThat(RepositoryDescriber.describe(repository).lineages().get(0).ranges()).hasSize(1);
       }
     }
   }

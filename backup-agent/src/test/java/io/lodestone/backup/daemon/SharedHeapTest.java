@@ -11,6 +11,7 @@ import io.lodestone.backup.Backup;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -83,7 +84,9 @@ final class SharedHeapTest {
 
         awaitStored(agent, CLUSTERS);
       }
-      assertThat(repositories.get(1).verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(
+              RepositoryVerifier.verify(repositories.get(1), VerifyReport.Progress.NONE).problems())
+          .isEmpty();
     }
   }
 

@@ -26,6 +26,7 @@ import io.lodestone.repository.CompactionReport;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageCopier;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopyReport;
 import io.lodestone.repository.RepositoryCopySettings;
@@ -37,8 +38,14 @@ import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.revisions.RevisionRecord;
@@ -288,8 +295,7 @@ final class ThreeDaysTest {
     try (Repository repository = repository()) {
       return repository.lineages().isEmpty()
           ? 0
-          : repository
-              .lastPosition(only(repository))
+          : ResumePosition.last(repository.log(only(repository)))
               .flatMap(ResumePosition::end)
               .map(ResumePosition.End::revision)
               .orElse(0L);
@@ -302,7 +308,7 @@ final class ThreeDaysTest {
   /** When the oldest base that is still kept was captured. */
   private Instant oldestBase() throws IOException {
     try (Repository repository = repository()) {
-      return repository.describe().lineages().get(0).bases().stream()
+      return RepositoryDescriber.describe(repository).lineages().get(0).bases().stream()
           .map(BaseDescription::capturedAt)
           .min(Comparator.naturalOrder())
           .orElseThrow();
@@ -462,7 +468,10 @@ final class ThreeDaysTest {
   /** The last revision that an agent has proved; 0 where there is none yet. */
   private long proved() throws IOException {
     try (Repository repository = repository()) {
-      return repository.lastProof(only(repository)).map(DrillProof::revision).orElse(0L);
+      return new DrillProofs(repository.log(only(repository)))
+          .last()
+          .map(DrillProof::revision)
+          .orElse(0L);
     }
   }
 
@@ -495,17 +504,18 @@ final class ThreeDaysTest {
       assertIntact(repository, lineage);
       assertIntact(copy, lineage);
 
-      ResumePosition.End stand = repository.lastPosition(lineage).orElseThrow().end().orElseThrow();
+      ResumePosition.End stand =
+          ResumePosition.last(repository.log(lineage)).orElseThrow().end().orElseThrow();
       Instant end = stand.at();
       long last = stand.revision();
       assertThat(last).isGreaterThanOrEqualTo(proved);
       Instant from = end.minus(KEEP.anyPoint());
-      RepositorySource whole = repository.source(lineage);
+      RepositorySource whole = new RepositorySource(repository, lineage);
       long first = whole.at(from).until().orElseThrow();
       assertThat(stateOf(whole.at(first))).isEqualTo(seen.stateAt(first));
       assertThat(changesBehind(whole, first)).isEqualTo(seen.changes(first, last));
       assertSomePoints(whole, seen, first, last);
-      assertFullHours(whole, copy.source(lineage), seen, end);
+      assertFullHours(whole, new RepositorySource(copy, lineage), seen, end);
       assertHashes(whole, first, last);
       assertNothingElse(repository, lineage, end);
     }
@@ -514,12 +524,15 @@ final class ThreeDaysTest {
   /** What the agents would do next, all at one moment. */
   private void settle(Repository repository, Repository copy, Lineage lineage) throws Exception {
     CompactionReport compacted =
-        repository.compact(lineage, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
-    ExpiryReport expired = repository.expire(repository.planExpiry(lineage, KEEP, clock.instant()));
+        LogCompactor.compact(repository, lineage, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+    ExpiryReport expired =
+        Expiry.run(
+            repository, new ExpiryPlanner(repository.log(lineage)).plan(KEEP, clock.instant()));
     assertThat(expired.refused()).isEmpty();
     WriterIdentity here = new WriterIdentity("test", "elsewhere", 1);
     RepositoryCopyReport copied =
-        repository.copyTo(
+        LineageCopier.copy(
+            repository,
             copy,
             lineage,
             new RepositoryCopySettings(here, 2, WriterSettings.DEFAULT, bytes -> {}));
@@ -531,8 +544,10 @@ final class ThreeDaysTest {
   }
 
   private static void assertIntact(Repository repository, Lineage lineage) throws Exception {
-    assertThat(repository.verify(lineage, VerifyReport.Progress.NONE).problems()).isEmpty();
-    LineageDescription described = repository.describe().lineages().get(0);
+    assertThat(
+            RepositoryVerifier.verify(repository, lineage, VerifyReport.Progress.NONE).problems())
+        .isEmpty();
+    LineageDescription described = RepositoryDescriber.describe(repository).lineages().get(0);
     assertThat(described.gaps()).isEmpty();
   }
 
@@ -642,12 +657,14 @@ final class ThreeDaysTest {
 
   private void assertNothingElse(Repository repository, Lineage lineage, Instant end)
       throws Exception {
-    assertThat(repository.planExpiry(lineage, KEEP, clock.instant()).stale()).isEmpty();
+    assertThat(new ExpiryPlanner(repository.log(lineage)).plan(KEEP, clock.instant()).stale())
+        .isEmpty();
     Instant oldest = end.truncatedTo(ChronoUnit.HOURS).minus(2L * ANY_POINT, ChronoUnit.HOURS);
-    List<BaseDescription> kept = repository.describe().lineages().get(0).bases();
+    List<BaseDescription> kept = RepositoryDescriber.describe(repository).lineages().get(0).bases();
     assertThat(kept.stream().filter(base -> base.capturedAt().isBefore(oldest)).count())
         .as("bases before what is promised")
         .isLessThanOrEqualTo(1);
-    assertThat(repository.verify(lineage, VerifyReport.Progress.NONE).orphans()).isZero();
+    assertThat(RepositoryVerifier.verify(repository, lineage, VerifyReport.Progress.NONE).orphans())
+        .isZero();
   }
 }

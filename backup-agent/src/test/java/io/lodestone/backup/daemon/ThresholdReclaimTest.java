@@ -11,6 +11,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ final class ThresholdReclaimTest {
       }
 
       try (Repository repository = Repository.open(ObjectStores.open(backups.toString()))) {
-        assertThat(repository.restorable(repository.lineages().get(0)))
+        assertThat(RepositoryDescriber.restorable(repository, repository.lineages().get(0)))
             .singleElement()
             .satisfies(range -> assertThat(range.firstRevision()).isLessThanOrEqualTo(2))
             .returns(full + 1, RepositoryDescription.Range::lastRevision);

@@ -18,6 +18,7 @@ import io.lodestone.backup.setup.AgentService;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Machine;
@@ -94,7 +95,8 @@ final class UnattendedAgentTest {
               .atMost(TIMEOUT)
               .until(
                   () ->
-                      RecordedMembers.lastReported(repository.source(repository.lineages().get(0)))
+                      RecordedMembers.lastReported(
+                              new RepositorySource(repository, repository.lineages().get(0)))
                           .isPresent());
         }
         long id =

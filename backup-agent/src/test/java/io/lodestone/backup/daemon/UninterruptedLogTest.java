@@ -19,6 +19,9 @@ import io.lodestone.backup.SourceHashRecorder;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.BaseRequests;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
@@ -28,6 +31,8 @@ import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -133,7 +138,9 @@ final class UninterruptedLogTest {
   }
 
   private static List<Reason> bases(Repository repository) throws IOException {
-    return Iterables.getOnlyElement(repository.describe().lineages()).bases().stream()
+    return Iterables.getOnlyElement(RepositoryDescriber.describe(repository).lineages())
+        .bases()
+        .stream()
         .map(BaseDescription::reason)
         .toList();
   }
@@ -143,7 +150,7 @@ final class UninterruptedLogTest {
     WriterIdentity holder = WriterIdentity.here("agent");
     await()
         .atMost(TIMEOUT)
-        .until(() -> repository.baseRequests(lineage.clusterId()).isListening(holder));
+        .until(() -> new BaseRequests(repository.store(), lineage.clusterId()).isListening(holder));
     FutureTask<BackupReport> base =
         new FutureTask<>(
             () ->
@@ -166,7 +173,7 @@ final class UninterruptedLogTest {
                   .attest(repository.lineages().get(0), last))
           .isPresent();
     }
-    VerifyReport report = repository.verify(VerifyReport.Progress.NONE);
+    VerifyReport report = RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE);
     assertThat(report.problems()).isEmpty();
     assertThat(report.sourceHashes()).isEqualTo(1);
   }
@@ -190,7 +197,9 @@ final class UninterruptedLogTest {
       assertThat(
               await()
                   .atMost(TIMEOUT)
-                  .until(() -> repository.verdict(lineage).matchedSnapshot(), Optional::isPresent)
+                  .until(
+                      () -> BackupVerdict.read(repository, lineage).matchedSnapshot(),
+                      Optional::isPresent)
                   .orElseThrow()
                   .revision())
           .isLessThan(base.get().durable());
@@ -221,8 +230,7 @@ final class UninterruptedLogTest {
             .untilAsserted(
                 () ->
                     assertThat(
-                            repository
-                                .lastPosition(lineage)
+                            ResumePosition.last(repository.log(lineage))
                                 .flatMap(ResumePosition::end)
                                 .orElseThrow()
                                 .leases())
@@ -344,10 +352,10 @@ final class UninterruptedLogTest {
         assertThat(lag.elapsed()).isLessThan(Duration.ofSeconds(6));
       }
       assertThat(base.get().elapsed()).isGreaterThan(Duration.ofSeconds(8));
-      assertThat(repository.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).problems())
+          .isEmpty();
       assertThat(
-              repository
-                  .contents(base.get().lineage(), folder)
+              new BackupContents(repository, base.get().lineage(), folder)
                   .newest()
                   .get(ByteString.copyFromUtf8("key-small"))
                   .orElseThrow()

@@ -13,12 +13,15 @@ import io.lodestone.backup.Backup;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.deletions.DeletionRule;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -28,6 +31,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -114,8 +118,7 @@ final class DeletionHistoryTest {
   }
 
   private long beforeLastDeletion() throws IOException {
-    return repository
-        .resolver(Clock.systemUTC())
+    return new LineageResolver(repository, Clock.systemUTC())
         .toRestore(RecoveryTarget.beforeLast(RecoveryTarget.Incident.MASS_DELETION))
         .revision();
   }
@@ -129,10 +132,11 @@ final class DeletionHistoryTest {
   }
 
   private List<String> menu() throws Exception {
-    return repository.resolver(Clock.systemUTC()).moments().stream()
-        .skip(1)
-        .map(moment -> moment.revision() + " " + moment.description())
-        .toList();
+    return new LineageResolver(repository, Clock.systemUTC())
+        .moments().stream()
+            .skip(1)
+            .map(moment -> moment.revision() + " " + moment.description())
+            .toList();
   }
 
   @Test
@@ -163,7 +167,8 @@ final class DeletionHistoryTest {
   void listsShortLivedNamespaceAndEarlierAlarm() throws Exception {
     long shop = deleteNamespace("shop");
     backup().untilCaughtUp().run();
-    repository.markUntil(lineage(), shop, Instant.now().plusSeconds(600), clock());
+    new Marks(repository.log(lineage()))
+        .set(new Mark(shop, clock().instant(), Optional.of(Instant.now().plusSeconds(600))));
     elapsed = elapsed.plusHours(1);
     createNamespace("preview", 30);
     long preview = deleteNamespace("preview");
@@ -176,7 +181,8 @@ final class DeletionHistoryTest {
   void namesOldMarkAndSearchesAfterItByTheAgentsRule() throws Exception {
     long shop = deleteNamespace("shop");
     backup().untilCaughtUp().run();
-    repository.markUntil(lineage(), shop, Instant.now().plusSeconds(600), clock());
+    new Marks(repository.log(lineage()))
+        .set(new Mark(shop, clock().instant(), Optional.of(Instant.now().plusSeconds(600))));
     elapsed = elapsed.plusHours(1);
     long queue = cluster.revision();
     etcd.etcdctl("del", "--prefix", "/queue/");

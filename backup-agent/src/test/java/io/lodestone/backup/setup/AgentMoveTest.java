@@ -16,8 +16,11 @@ import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.ForeignBackupException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberList;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.restore.machine.find.AgentInstaller;
 import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.settings.AgentSettings;
@@ -199,8 +202,7 @@ final class AgentMoveTest {
           .untilAsserted(
               () ->
                   assertThat(
-                          repository
-                              .source(lineage)
+                          new RepositorySource(repository, lineage)
                               .notes()
                               .newest(MemberList.SERIES, MemberList.class, 1))
                       .asString()
@@ -209,8 +211,8 @@ final class AgentMoveTest {
       ConfiguredCluster other =
           ConfiguredCluster.here(Optional.of("shop"), List.of("https://other:2379"));
 
-      assertThat(repository.ownership(moved, connection::range).admit(lineage)).isTrue();
-      assertThatThrownBy(() -> repository.ownership(other, connection::range).admit(lineage))
+      assertThat(new Ownership(repository, moved, connection::range).admit(lineage)).isTrue();
+      assertThatThrownBy(() -> new Ownership(repository, other, connection::range).admit(lineage))
           .isInstanceOf(ForeignBackupException.class);
     }
   }
@@ -322,7 +324,8 @@ final class AgentMoveTest {
         Repository.open(
             ClusterValues.repository(cluster, Map.of()).open(),
             ClusterValues.repository(cluster, Map.of()).cipher())) {
-      assertThat(repository.describe(repository.lineages().get(0)).bases()).hasSize(1);
+      assertThat(RepositoryDescriber.describe(repository, repository.lineages().get(0)).bases())
+          .hasSize(1);
     }
   }
 

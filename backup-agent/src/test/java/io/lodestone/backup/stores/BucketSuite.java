@@ -13,6 +13,7 @@ import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.BucketContract;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.retention.Expiry;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
@@ -48,7 +49,7 @@ abstract class BucketSuite extends BucketContract {
         backup(cluster, repository).untilCaughtUp().run();
 
         ExpiryReport expiry =
-            repository.expire(lineage, RetentionPolicy.parse("1 base"), Clock.systemUTC());
+            Expiry.run(repository, lineage, RetentionPolicy.parse("1 base"), Clock.systemUTC());
 
         assertThat(expiry.objects()).isPositive();
         assertThat(expiry.refused()).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -85,18 +86,19 @@ final class CephTest extends VersionedBucketSuite {
         EtcdConnection cluster = connect(etcd);
         Repository repository = Repository.openOrCreate(openAsAgent(bucket, ""))) {
       Lineage lineage = backup(cluster, repository).snapshot().run().lineage();
-      assertThat(repository.audit(lineage, Clock.systemUTC()).pollBucket()).isFalse();
+      assertThat(new BackupAudit(repository, lineage, Clock.systemUTC()).pollBucket()).isFalse();
 
       owner.setVersioning(bucket, "Enabled");
 
-      assertThat(repository.audit(lineage, Clock.systemUTC()).pollBucket()).isTrue();
-      BackupVerdict.Finding problem = repository.verdict(lineage).problem().orElseThrow();
+      assertThat(new BackupAudit(repository, lineage, Clock.systemUTC()).pollBucket()).isTrue();
+      BackupVerdict.Finding problem =
+          BackupVerdict.read(repository, lineage).problem().orElseThrow();
       assertThat(problem.kind()).isEqualTo(BackupVerdict.Kind.BUCKET_UNSAFE);
       assertThat(problem.hint()).contains("conditional-writes=false");
       try (Repository corrected =
           Repository.openOrCreate(openAsAgent(bucket, versionedOptions()))) {
         backup(cluster, corrected).snapshot().run();
-        assertThat(corrected.verdict(lineage).problem()).isEmpty();
+        assertThat(BackupVerdict.read(corrected, lineage).problem()).isEmpty();
       }
     }
   }

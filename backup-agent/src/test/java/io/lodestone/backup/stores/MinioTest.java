@@ -72,7 +72,9 @@ final class MinioTest extends VersionedBucketSuite {
         await()
             .atMost(Duration.ofMinutes(1))
             .pollInterval(Duration.ofSeconds(1))
-            .until(() -> repository.verdict(lineage).has(BackupVerdict.Kind.BUCKET_LIMITED));
+            .until(
+                () ->
+                    BackupVerdict.read(repository, lineage).has(BackupVerdict.Kind.BUCKET_LIMITED));
       } finally {
         agent.close();
       }

@@ -8,6 +8,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.VerdictLimits;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class BackupInspection implements Inspection {
 
   @Override
   public List<InspectionFinding> inspect() throws IOException {
-    LineageDescription described = repository.describe(lineage);
+    LineageDescription described = RepositoryDescriber.describe(repository, lineage);
     BackupVerdict verdict = BackupJudge.verdict(repository, lineage, lastSeen, limits, clock);
     List<InspectionFinding> seen = new ArrayList<>();
     verdict.findings().forEach(found -> seen.add(finding(found)));
@@ -82,6 +83,7 @@ final class BackupInspection implements Inspection {
                             + Quantities.time(match.at()))));
     verdict.proved().map(this::proof).ifPresent(seen::add);
     repository
+        .store()
         .protection()
         .ifPresent(bucket -> seen.add(InspectionFinding.fine("bucket", bucket.describe())));
     return seen;

@@ -8,6 +8,7 @@ import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.notes.InspectionRecords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class InspectionHistory {
    * cut to 2,000 characters.
    */
   public void add(Lineage lineage, InspectionRun run) throws IOException {
-    repository.addInspection(lineage, StoredRun.encode(run));
+    new InspectionRecords(repository, lineage).add(StoredRun.encode(run));
   }
 
   /**
@@ -58,12 +59,12 @@ public final class InspectionHistory {
   public List<InspectionRun> newest(
       Lineage lineage, int limit, Consumer<LodestoneException> skipped) throws IOException {
     List<InspectionRun> runs = new ArrayList<>();
-    for (String name : repository.inspections(lineage)) {
+    for (String name : new InspectionRecords(repository, lineage).newestFirst()) {
       if (runs.size() >= limit) {
         break;
       }
       try {
-        Optional<ByteString> findings = repository.readInspection(lineage, name);
+        Optional<ByteString> findings = new InspectionRecords(repository, lineage).read(name);
         findings.ifPresent(json -> runs.add(StoredRun.decode(name, json)));
       } catch (CorruptDataException | TruncatedDataException | UnsupportedFormatException e) {
         skipped.accept(e);

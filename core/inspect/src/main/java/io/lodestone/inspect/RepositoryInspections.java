@@ -6,10 +6,13 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.VerdictLimits;
 import io.lodestone.repository.state.SeenEntries;
@@ -74,11 +77,13 @@ public record RepositoryInspections(
       throws IOException, InterruptedException {
     Optional<SeenEntry> seen = memory.find(opened.location(), clusterName, lineage);
     runIfWanted(findings, new BackupInspection(opened, lineage, seen, limits, Clock.systemUTC()));
-    Optional<LogTail> end = opened.tail(lineage);
+    Optional<LogTail> end = LogTail.read(opened.log(lineage));
     if (end.isPresent()) {
       runIfWanted(
-          findings, new WriteInspection(opened.source(lineage), end.get().revision(), revisions));
-      runIfWanted(findings, new KeyspaceInspection(opened.contents(lineage, work)));
+          findings,
+          new WriteInspection(
+              new RepositorySource(opened, lineage), end.get().revision(), revisions));
+      runIfWanted(findings, new KeyspaceInspection(new BackupContents(opened, lineage, work)));
     }
   }
 
@@ -97,8 +102,8 @@ public record RepositoryInspections(
     Optional<ClusterId> cluster = clusterId(connection);
     if (cluster.isPresent()) {
       ConfiguredCluster running = ConfiguredCluster.here(Optional.empty(), connection.endpoints());
-      return opened.newestOwnedBy(cluster.get().value(), running, connection::range).stream()
-          .toList();
+      return new Ownership(opened, running, connection::range)
+          .newest(cluster.get().value()).stream().toList();
     }
     Map<Long, Lineage> newest = new TreeMap<>();
     for (Lineage lineage : opened.lineages()) {

@@ -12,6 +12,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.notes.InspectionRecords;
 import io.lodestone.repository.objects.ObjectStores;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,8 @@ final class InspectionHistoryTest {
   }
 
   private List<Path> files(Repository repository) throws IOException {
-    return repository.inspections(LINEAGE).stream().map(folder::resolve).toList();
+    return new InspectionRecords(repository, LINEAGE)
+        .newestFirst().stream().map(folder::resolve).toList();
   }
 
   @Test
@@ -79,7 +81,7 @@ final class InspectionHistoryTest {
       Files.write(files.get(1), Arrays.copyOf(Files.readAllBytes(files.get(1)), 30));
       Files.copy(files.get(4), files.get(2), StandardCopyOption.REPLACE_EXISTING);
       Files.writeString(files.get(0).resolveSibling("notes.txt"), "not a record");
-      repository.addInspection(LINEAGE, ByteString.copyFromUtf8("{\"findings\": []}"));
+      new InspectionRecords(repository, LINEAGE).add(ByteString.copyFromUtf8("{\"findings\": []}"));
 
       List<LodestoneException> skipped = new ArrayList<>();
 
@@ -134,7 +136,7 @@ final class InspectionHistoryTest {
          "kind": "new_kind", "subject": "cluster", "seen": "something", "hint": "look"}]}
         """;
     try (Repository repository = open(ContentCipher.NONE)) {
-      repository.addInspection(LINEAGE, ByteString.copyFromUtf8(json));
+      new InspectionRecords(repository, LINEAGE).add(ByteString.copyFromUtf8(json));
 
       Entry entry = new Entry("health", InspectionFinding.warning("cluster", "something", "look"));
       assertThat(new InspectionHistory(repository).newest(LINEAGE, 1))

@@ -13,7 +13,6 @@ import io.lodestone.repository.notes.BucketRecord;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.CheckResults.Audit;
 import io.lodestone.repository.notes.LateRevisions;
-import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
@@ -61,19 +60,14 @@ public final class BackupAudit {
   private boolean buildRecorded;
   private List<String> landmarks = List.of();
 
-  BackupAudit(
-      LateRevisionFinder lateFinder,
-      EntryLog log,
-      Lineage lineage,
-      LineageResolver resolver,
-      Clock clock) {
-    this.opened = log;
+  public BackupAudit(Repository repository, Lineage lineage, Clock clock) {
+    this.opened = repository.log(lineage);
     this.lineage = lineage;
-    this.resolver = resolver;
+    this.resolver = new LineageResolver(repository, clock);
     this.clock = clock;
-    this.restoredLosses = new RestoredLosses(new Origins(log), lineage);
-    this.lateFinder = lateFinder;
-    this.bucket = new BucketWatch(log, clock);
+    this.restoredLosses = new RestoredLosses(repository.origins(), lineage);
+    this.lateFinder = new LateRevisionFinder(repository, lineage);
+    this.bucket = new BucketWatch(opened, clock);
   }
 
   /** Runs a round, and writes nothing. */

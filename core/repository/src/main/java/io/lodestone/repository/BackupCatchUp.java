@@ -27,7 +27,7 @@ public final class BackupCatchUp {
   public static void await(Repository repository, Lineage lineage, Instant time, Clock clock)
       throws IOException, InterruptedException {
     Stopwatch waited = Stopwatch.createStarted();
-    Optional<LogTail> tail = repository.tail(lineage);
+    Optional<LogTail> tail = LogTail.read(repository.log(lineage));
     while (tail.isPresent() && tail.get().at().isBefore(time)) {
       if (!hasWriter(tail.get(), clock.instant())) {
         throw behind(tail.get(), clock, "no agent is extending it");
@@ -36,7 +36,7 @@ public final class BackupCatchUp {
         throw behind(tail.get(), clock, "its agent has not caught up within a minute");
       }
       TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
-      tail = repository.tail(lineage);
+      tail = LogTail.read(repository.log(lineage));
     }
   }
 

@@ -30,8 +30,11 @@ public final class BackupContents {
   private final EntryLog log;
   private final Path spoolDirectory;
 
-  BackupContents(LineageReader reader, Path spoolDirectory) {
-    this.reader = reader;
+  /**
+   * @param spoolDirectory for rows that do not fit into memory
+   */
+  public BackupContents(Repository repository, Lineage lineage, Path spoolDirectory) {
+    this.reader = LineageReader.of(repository, lineage);
     this.log = reader.log();
     this.spoolDirectory = spoolDirectory;
   }

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.repository.BackupVerdict.Finding;
 import io.lodestone.repository.BackupVerdict.Kind;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public final class BackupJudge {
       throws IOException {
     // The time that a long audit takes is no delay of the backup.
     Instant asked = clock.instant();
-    BackupVerdict audited = repository.audit(lineage, clock).run();
+    BackupVerdict audited = new BackupAudit(repository, lineage, clock).run();
     return read(repository, lineage, seen, limits, clock).judge(audited, asked);
   }
 
@@ -70,12 +71,12 @@ public final class BackupJudge {
       throws IOException {
     Optional<Finding> obstacle = tryKeys(repository, lineage);
     if (obstacle.isEmpty() && seen.isPresent()) {
-      obstacle = repository.rollbackCheck(clock).find(seen.get()).map(BackupJudge::rolledBack);
+      obstacle = new RollbackCheck(repository, clock).find(seen.get()).map(BackupJudge::rolledBack);
     }
     List<BackupVerdict> earlier = new ArrayList<>();
-    if (repository.lastProof(lineage).isEmpty()) {
-      for (Lineage before : repository.successions().before(lineage)) {
-        earlier.add(repository.verdict(before));
+    if (new DrillProofs(repository.log(lineage)).last().isEmpty()) {
+      for (Lineage before : new Successions(repository).before(lineage)) {
+        earlier.add(BackupVerdict.read(repository, before));
       }
     }
     return new BackupJudge(limits, obstacle, earlier);
@@ -84,7 +85,7 @@ public final class BackupJudge {
   private static Optional<Finding> tryKeys(Repository repository, Lineage lineage)
       throws IOException {
     try {
-      KeysetCheck.require(repository.source(lineage));
+      KeysetCheck.require(new RepositorySource(repository, lineage));
       return Optional.empty();
     } catch (UnreachableStoreException e) {
       throw e;

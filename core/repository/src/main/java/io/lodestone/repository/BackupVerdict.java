@@ -3,6 +3,12 @@ package io.lodestone.repository;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.verify.VerdictReader;
+import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -216,5 +222,22 @@ public record BackupVerdict(
 
   private static String time(Instant at) {
     return " (" + at.truncatedTo(ChronoUnit.SECONDS) + ")";
+  }
+
+  /**
+   * Reads the verdict on a lineage from the newest headers and the recorded results of checks. If
+   * it {@linkplain #isStale is stale}, a {@link BackupAudit} gives a fresh one.
+   */
+  public static BackupVerdict read(Repository repository, Lineage lineage) throws IOException {
+    EntryLog log = repository.log(lineage);
+    Optional<CheckResults.Audit> audit = new CheckResults(log).audit();
+    if (audit.flatMap(CheckResults.Audit::conflict).isPresent()) {
+      // A person may have settled it since.
+      Optional<String> conflict =
+          new LineageResolver(repository, Clock.systemUTC()).conflictWith(lineage);
+      audit = audit.map(last -> last.withConflict(conflict));
+    }
+    return new VerdictReader(log, lineage)
+        .read(RecoveryPointIndex.read(log, newest -> true), audit);
   }
 }

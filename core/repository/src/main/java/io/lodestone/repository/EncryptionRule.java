@@ -6,7 +6,6 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.repository.storage.RepositoryRoot;
-import io.lodestone.repository.storage.RepositoryStorage;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -25,7 +24,7 @@ public enum EncryptionRule {
 
   /** Returns whether the store has no backup yet. */
   public static boolean isNew(ObjectStore store) throws IOException {
-    return RepositoryStorage.lineagesIn(store).isEmpty();
+    return Repository.lineagesIn(store).isEmpty();
   }
 
   /** Returns whether the store's repository refuses writers without a keyset. */

@@ -17,10 +17,10 @@ import org.jspecify.annotations.NullMarked;
 
 /** Finds {@link LateRevisions} by comparing a succession with the lineages that it replaced. */
 @NullMarked
-record LateRevisionFinder(Repository repository, Lineage lineage) {
+public record LateRevisionFinder(Repository repository, Lineage lineage) {
   private static final Set<Cause> RESTORES = Set.of(Cause.RECOVERY, Cause.RESTORE, Cause.PROMOTION);
 
-  LateRevisions find() throws IOException {
+  public LateRevisions find() throws IOException {
     Origins origins = new Origins(repository.log(lineage));
     for (Succession start : recordsOfLastRestore(origins)) {
       for (Position then : start.replaced()) {
@@ -69,7 +69,9 @@ record LateRevisionFinder(Repository repository, Lineage lineage) {
   /** The recorded revision also counts those that only a member had. */
   private long backedUpThen(Position replaced) throws IOException {
     try {
-      return repository.source(replaced.parsedLineage()).at(replaced.at()).revision();
+      return new RepositorySource(repository, replaced.parsedLineage())
+          .at(replaced.at())
+          .revision();
     } catch (UnreachableStoreException e) {
       throw e;
     } catch (LodestoneException e) {

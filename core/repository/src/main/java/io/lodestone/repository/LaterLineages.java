@@ -59,7 +59,7 @@ public final class LaterLineages {
     if (repository.lineages().size() <= 1) {
       return List.of();
     }
-    List<Lineage> inUse = repository.successions().inUse(restored);
+    List<Lineage> inUse = new Successions(repository).inUse(restored);
     return inUse.contains(restored) ? List.of() : inUse;
   }
 
@@ -67,7 +67,10 @@ public final class LaterLineages {
       throws IOException {
     List<String> ends = new ArrayList<>();
     for (Lineage later : successors(repository, restored)) {
-      ends.add("lineage " + later + repository.tail(later).map(LaterLineages::upTo).orElse(""));
+      ends.add(
+          "lineage "
+              + later
+              + LogTail.read(repository.log(later)).map(LaterLineages::upTo).orElse(""));
     }
     return ends;
   }

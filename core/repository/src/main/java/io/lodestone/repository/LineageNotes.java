@@ -9,7 +9,7 @@ import io.lodestone.api.TruncatedDataException;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.SealedObject;
-import io.lodestone.repository.notes.InspectionRecords;
+import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,13 +57,12 @@ public final class LineageNotes {
 
   /** Reads the last {@code count} documents of a series, the newest first. */
   public <T> List<T> newest(String series, Class<T> type, int count) throws IOException {
-    InspectionRecords sealed =
-        new InspectionRecords(
-            log.store(), log.cipher(), Lineage.parse(log.names().lineage()).orElseThrow());
+
     List<T> documents = new ArrayList<>();
     for (String name : Iterables.limit(Lists.reverse(names(log, folder(series))), count)) {
       try {
-        sealed.read(name).ifPresent(json -> documents.add(HeaderJson.read(type, name, json)));
+        Notes.readSealed(log.store(), log.cipher(), name)
+            .ifPresent(json -> documents.add(HeaderJson.read(type, name, json)));
       } catch (CorruptDataException | TruncatedDataException e) {
         LOG.atWarn().addKeyValue("object", name).log("ignoring a damaged or unauthenticated note");
       }

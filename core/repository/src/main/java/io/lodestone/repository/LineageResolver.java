@@ -10,6 +10,7 @@ import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.moments.MomentFinder;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.owner.OwnedLineages;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
@@ -60,17 +61,19 @@ public final class LineageResolver {
   private final OptionalLong clusterId;
   private final Optional<ConfiguredCluster> cluster;
 
-  LineageResolver(
+  public LineageResolver(Repository repository, Clock clock) {
+    this(repository, clock, Optional.empty(), OptionalLong.empty(), repository.cluster());
+  }
+
+  private LineageResolver(
       Repository repository,
-      Origins origins,
-      Consumer<String> warnings,
       Clock clock,
       Optional<String> named,
       OptionalLong clusterId,
       Optional<ConfiguredCluster> cluster) {
     this.repository = repository;
-    this.origins = origins;
-    this.warnings = warnings;
+    this.origins = repository.origins();
+    this.warnings = repository.warnings();
     this.clock = clock;
     this.named = named;
     this.clusterId = clusterId;
@@ -81,13 +84,12 @@ public final class LineageResolver {
   public LineageResolver naming(Optional<String> lineage) {
     Optional<String> name = lineage.map(String::strip);
     if (name.filter(text -> text.startsWith(CLUSTER_PREFIX)).isEmpty()) {
-      return new LineageResolver(repository, origins, warnings, clock, name, clusterId, cluster);
+      return new LineageResolver(repository, clock, name, clusterId, cluster);
     }
     ConfiguredCluster byName =
         ConfiguredCluster.here(
             name.map(text -> text.substring(CLUSTER_PREFIX.length())), List.of());
-    return new LineageResolver(
-        repository, origins, warnings, clock, Optional.empty(), clusterId, Optional.of(byName));
+    return new LineageResolver(repository, clock, Optional.empty(), clusterId, Optional.of(byName));
   }
 
   /**
@@ -96,8 +98,7 @@ public final class LineageResolver {
    * @param id as in {@link Lineage#clusterId}
    */
   public LineageResolver ofCluster(long id) {
-    return new LineageResolver(
-        repository, origins, warnings, clock, named, OptionalLong.of(id), cluster);
+    return new LineageResolver(repository, clock, named, OptionalLong.of(id), cluster);
   }
 
   /** The lineage to which backups go now: the one to describe, check, compact and expire. */
@@ -176,7 +177,7 @@ public final class LineageResolver {
   }
 
   private Optional<MemberChecks.Doubt> doubt(RepositorySource point) throws IOException {
-    return repository.memberChecks(point.lineage()).doubt(point.until());
+    return new MemberChecks(repository.log(point.lineage())).doubt(point.until());
   }
 
   /**
@@ -200,12 +201,12 @@ public final class LineageResolver {
    * and losses, and marks, the latest first. Reads the log back to the last mass deletion.
    */
   public List<RecoveryMoment> moments() throws IOException, InterruptedException {
-    return new MomentFinder(repository, origins, current()).all();
+    return new MomentFinder(repository, current()).all();
   }
 
   /** The current lineage, and then those that were in use before it, the latest first. */
   public List<Lineage> ancestry() throws IOException {
-    return List.copyOf(new MomentFinder(repository, origins, current()).ancestry());
+    return List.copyOf(new MomentFinder(repository, current()).ancestry());
   }
 
   /** Tells the person something about the choice of a point. */
@@ -214,7 +215,7 @@ public final class LineageResolver {
   }
 
   private RecoveryMoment beforeLast(RecoveryTarget.Incident incident) throws IOException {
-    MomentFinder finder = new MomentFinder(repository, origins, current());
+    MomentFinder finder = new MomentFinder(repository, current());
     boolean isLoss = incident == RecoveryTarget.Incident.LOSS;
     List<RecoveryMoment> found =
         isLoss ? finder.losses() : finder.lastMassDeletion(warnings).stream().toList();
@@ -248,7 +249,7 @@ public final class LineageResolver {
               + " ("
               + Quantities.age(moment.at(), clock.instant())
               + ")");
-      return repository.source(moment.lineage()).at(moment.revision());
+      return new RepositorySource(repository, moment.lineage()).at(moment.revision());
     }
     target.time().ifPresent(time -> RecoveryTarget.requirePast(time, clock.instant()));
     List<Lineage> all = candidates();
@@ -259,7 +260,7 @@ public final class LineageResolver {
       warnOfMissingSuccessor(lineage, target.time().orElse(Instant.MAX));
     }
     try {
-      RepositorySource source = cut(repository.source(lineage), target);
+      RepositorySource source = cut(new RepositorySource(repository, lineage), target);
       if (all.size() > 1) {
         long unused = source.revision();
       }
@@ -270,8 +271,7 @@ public final class LineageResolver {
   }
 
   private void warnOfMissingSuccessor(Lineage lineage, Instant time) throws IOException {
-    repository
-        .successions()
+    new Successions(repository)
         .rollbackWithoutBackup(lineage, time)
         .ifPresent(
             succession ->
@@ -332,7 +332,7 @@ public final class LineageResolver {
     if (cluster.isEmpty()) {
       return;
     }
-    LineageOwner owner = repository.owner(lineage);
+    LineageOwner owner = new OwnerRecords(repository.origins()).read(lineage);
     if (!owner.aliases().isEmpty()
         && !owner.recognizes(cluster.get())
         && !hasMovedTo(lineage, owner, cluster.get())) {
@@ -362,7 +362,9 @@ public final class LineageResolver {
           successor.hasRelation(LineageOrigin.Relation.CONTINUES)
               && successor.predecessor().equals(Optional.of(earlier.lineage()));
       if ((continues || earlier.fenced() || history.isRecordedPair(lineage, earlier.lineage()))
-          && repository.owner(earlier.lineage()).recognizes(configured)) {
+          && new OwnerRecords(repository.origins())
+              .read(earlier.lineage())
+              .recognizes(configured)) {
         return true;
       }
     }

@@ -42,8 +42,8 @@ public final class LogFeed implements AutoCloseable {
   private boolean afterExpired;
   private Optional<EntrySteps> open = Optional.empty();
 
-  LogFeed(LineageReader reader) {
-    this.reader = reader;
+  public LogFeed(Repository repository, Lineage lineage) {
+    this.reader = LineageReader.of(repository, lineage);
     this.log = reader.log();
     this.entries = ReadAhead.entries(log);
   }

@@ -89,7 +89,7 @@ public final class MemberChecks {
   }
 
   /** Accepts the repaired divergences, and a scan without a result. */
-  void accept() throws IOException {
+  public void accept() throws IOException {
     update(MemberFindings::accept);
     if (readState().pendingScan().isPresent()) {
       setPendingScan(Optional.empty());

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class Ownership {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
+  private final Repository repository;
   private final Origins origins;
   private final OwnerRecords records;
   private final ConfiguredCluster cluster;
@@ -34,11 +35,25 @@ public final class Ownership {
    * @param reads sends a range request to the cluster
    */
   public Ownership(
-      Origins origins, ConfiguredCluster cluster, Function<RangeRequest, RangeResponse> reads) {
-    this.origins = origins;
+      Repository repository,
+      ConfiguredCluster cluster,
+      Function<RangeRequest, RangeResponse> reads) {
+    this.repository = repository;
+    this.origins = repository.origins();
     this.records = new OwnerRecords(origins);
     this.cluster = cluster;
     this.reads = reads;
+  }
+
+  /**
+   * The newest timeline of the cluster. Fails if that belongs to another cluster with the same id.
+   */
+  public Optional<Lineage> newest(long clusterId) throws IOException {
+    Optional<Lineage> newest = repository.newest(clusterId);
+    if (newest.isPresent()) {
+      requireOwn(newest.get());
+    }
+    return newest;
   }
 
   /**

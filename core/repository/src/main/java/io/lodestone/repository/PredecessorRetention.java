@@ -25,9 +25,9 @@ public final class PredecessorRetention {
   private final Origins origins;
   private final Lineage current;
 
-  public PredecessorRetention(Repository repository, Origins origins, Lineage current) {
+  public PredecessorRetention(Repository repository, Lineage current) {
     this.repository = repository;
-    this.origins = origins;
+    this.origins = repository.origins();
     this.current = current;
   }
 
@@ -40,7 +40,7 @@ public final class PredecessorRetention {
 
   /** The predecessors, the oldest first. */
   public List<Predecessor> list() throws IOException {
-    List<Lineage> earlier = repository.successions().before(current);
+    List<Lineage> earlier = new Successions(repository).before(current);
     if (earlier.isEmpty()) {
       return List.of();
     }
@@ -48,7 +48,7 @@ public final class PredecessorRetention {
         LineageOutline.read(origins, current).losses().stream()
             .map(LineageOrigin.Loss::lineage)
             .collect(Collectors.toSet());
-    boolean reliable = repository.verdict(current).problem().isEmpty();
+    boolean reliable = BackupVerdict.read(repository, current).problem().isEmpty();
     List<Predecessor> predecessors = new ArrayList<>();
     for (Lineage lineage : earlier) {
       predecessors.add(new Predecessor(lineage, keptBecause(lineage, lost, reliable)));
@@ -65,8 +65,8 @@ public final class PredecessorRetention {
       return Optional.of("the current backup has a problem");
     }
     boolean badEnd =
-        repository.verdict(lineage).has(BackupVerdict.Kind.NEWEST_DAMAGED)
-            || repository.memberChecks(lineage).read().open().isPresent();
+        BackupVerdict.read(repository, lineage).has(BackupVerdict.Kind.NEWEST_DAMAGED)
+            || new MemberChecks(repository.log(lineage)).read().open().isPresent();
     return badEnd ? Optional.of("its newest point cannot be relied on") : Optional.empty();
   }
 
@@ -78,7 +78,7 @@ public final class PredecessorRetention {
     }
     Lineage lineage = predecessor.lineage();
     return Optional.of(
-        new ExpiryPlanner(origins.log(lineage), lineage)
+        new ExpiryPlanner(origins.log(lineage))
             .planBefore(RecoveryPointIndex.read(origins.log(current)), policy, now));
   }
 }

@@ -10,11 +10,11 @@ import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.Encryption;
+import io.lodestone.repository.notes.SecondRepositories;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.storage.RepositoryRoot;
-import io.lodestone.repository.storage.RepositoryStorage;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashSet;
@@ -71,14 +71,14 @@ public record RepositoryCopy(
       long before = copied.values().stream().mapToLong(RepositoryCopyReport::bytes).sum();
       RepositoryCopyReport report;
       try {
-        report = original.copyTo(copy, lineage, countingFrom(before));
+        report = LineageCopier.copy(original, copy, lineage, countingFrom(before));
       } catch (LodestoneException e) {
         Damage unused = Damage.orRethrow(e);
         damaged.put(lineage, e);
         continue;
       }
       if (report.entries() > 0) {
-        original.recordCopy(lineage, address);
+        SecondRepositories.record(original.log(lineage), address, original.warnings());
       }
       copied.put(lineage, report);
     }
@@ -90,7 +90,7 @@ public record RepositoryCopy(
    * longer verify the repository, and a writer without a keyset would be locked out.
    */
   private void requireSameKeys() throws IOException {
-    List<Lineage> there = RepositoryStorage.lineagesIn(store);
+    List<Lineage> there = Repository.lineagesIn(store);
     if (there.isEmpty()) {
       return;
     }

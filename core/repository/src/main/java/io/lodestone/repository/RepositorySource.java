@@ -12,12 +12,12 @@ import io.lodestone.repository.format.KeyRanges;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.lookup.SelectedStateStream;
 import io.lodestone.repository.notes.ClusterStarts;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.EarlierEndStream;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
-import io.lodestone.repository.storage.RepositoryStorage;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -55,8 +56,8 @@ public final class RepositorySource implements RevisionSource {
   private final Optional<Complete> earlierEnd;
   private final int objectsAhead;
 
-  RepositorySource(LineageReader reader, Lineage lineage) {
-    this(reader, lineage, OptionalLong.empty(), Optional.empty(), 0);
+  public RepositorySource(Repository repository, Lineage lineage) {
+    this(LineageReader.of(repository, lineage), lineage, OptionalLong.empty(), Optional.empty(), 0);
   }
 
   private RepositorySource(
@@ -153,9 +154,7 @@ public final class RepositorySource implements RevisionSource {
   /** The revisions that clients may have seen in this lineage, or in any related one. */
   public UsedRevisions usedRevisions() throws IOException {
     Origins origins = new Origins(log());
-    return UsedRevisions.read(
-        origins,
-        UsedRevisions.related(origins, lineage, RepositoryStorage.lineagesIn(log().store())));
+    return UsedRevisions.read(origins, UsedRevisions.related(origins, lineage, origins.lineages()));
   }
 
   /** Records a revision bump, so that the next one starts above it. A failure is a warning. */
@@ -195,6 +194,18 @@ public final class RepositorySource implements RevisionSource {
     RecoveryPointIndex recoveryPoints = index();
     return new RestorePlanner(recoveryPoints.log(), lineage)
         .plan(recoveryPoints, start(recoveryPoints), until);
+  }
+
+  /**
+   * How many seconds restoring the newest point of a lineage may take, by the speed of the last
+   * drill; empty if there was none. Lists the objects that a restore will read.
+   */
+  public static OptionalDouble restoreSeconds(Repository repository, Lineage lineage)
+      throws IOException {
+    Optional<DrillProof> proof = new DrillProofs(repository.log(lineage)).last();
+    return proof.isEmpty()
+        ? OptionalDouble.empty()
+        : proof.get().secondsFor(new RepositorySource(repository, lineage).plan().bytes());
   }
 
   /**

@@ -29,7 +29,6 @@ import io.lodestone.repository.write.DraftLeases;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.LogIndexWriter;
 import io.lodestone.repository.write.PartUploader;
-import io.lodestone.repository.write.ResumePositionFinder;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StreamItem;
@@ -159,7 +158,8 @@ public final class RepositoryWriter implements RevisionSink {
     this.order = order(logWriter);
     this.uploader = new PartUploader(store, settings.uploads());
     this.heartbeat = new Heartbeat(holder, settings.clock(), logWriter.place());
-    this.resumeFrom = ResumePositionFinder.of(logWriter, leases);
+    this.resumeFrom =
+        ResumePosition.of(logWriter.lineage(), logWriter.last(), logWriter.state(), leases);
   }
 
   private static StreamOrder order(FencedLogWriter logWriter) throws IOException {
@@ -203,7 +203,8 @@ public final class RepositoryWriter implements RevisionSink {
 
   /** The end of the log, directly after a commit; empty if it has no base. */
   public Optional<ResumePosition.End> end() {
-    return ResumePositionFinder.of(logWriter, leases).end();
+    return ResumePosition.of(logWriter.lineage(), logWriter.last(), logWriter.state(), leases)
+        .end();
   }
 
   /** The lineage to which newly accepted items belong. */

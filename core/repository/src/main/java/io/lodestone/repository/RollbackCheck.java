@@ -7,6 +7,7 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.UnauthenticatedException;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -26,17 +27,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class RollbackCheck {
-  /** Opens the log of a lineage. */
-  interface Logs {
-    EntryLog of(Lineage lineage) throws IOException;
-  }
 
-  private final Logs logs;
+  private final Repository repository;
   private final LineageResolver resolver;
 
-  RollbackCheck(Logs logs, LineageResolver resolver) {
-    this.logs = logs;
-    this.resolver = resolver;
+  public RollbackCheck(Repository repository, Clock clock) {
+    this.repository = repository;
+    this.resolver = new LineageResolver(repository.warningTo(repeated -> {}), clock);
   }
 
   /** Empty if the backup has that entry, or something newer. */
@@ -58,11 +55,11 @@ public final class RollbackCheck {
 
   /** The state after the newest base or segment of a lineage; empty if none can be read. */
   public Optional<LogState> end(Lineage lineage) throws IOException {
-    return newest(logs.of(lineage), state -> true);
+    return newest(repository.mirroredLog(lineage), state -> true);
   }
 
   private boolean hasEntry(SeenEntry seen, long highestRevision) throws IOException {
-    EntryLog own = logs.of(seen.lineage());
+    EntryLog own = repository.mirroredLog(seen.lineage());
     EntryLog log = seen.authenticated() ? own : own.unauthenticated();
     if (newest(
             log, state -> seen.isReachedBy(Math.min(state.revision(), highestRevision), state.at()))
@@ -92,7 +89,9 @@ public final class RollbackCheck {
         current.clusterId() == seen.lineage().clusterId()
             && current.timeline() > seen.lineage().timeline();
     return !current.equals(seen.lineage())
-        && newest(logs.of(current), state -> nextTimeline || state.at().isAfter(seen.at()))
+        && newest(
+                repository.mirroredLog(current),
+                state -> nextTimeline || state.at().isAfter(seen.at()))
             .isPresent();
   }
 

@@ -34,7 +34,7 @@ public final class SourceMismatches {
   /** Cleared by overwriting, which needs no permission to delete. */
   record Note(Optional<Mismatch> mismatch) {}
 
-  SourceMismatches(EntryLog log) {
+  public SourceMismatches(EntryLog log) {
     this.log = log;
   }
 

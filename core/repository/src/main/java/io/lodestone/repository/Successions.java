@@ -7,7 +7,9 @@ import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.OwnerRecords;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,9 +34,9 @@ public final class Successions {
   private final Repository repository;
   private final Origins origins;
 
-  Successions(Repository repository, Origins origins) {
+  public Successions(Repository repository) {
     this.repository = repository;
-    this.origins = origins;
+    this.origins = repository.origins();
   }
 
   /**
@@ -89,6 +91,17 @@ public final class Successions {
             one ->
                 one.cause() == Cause.RESTORE
                     && !backedUp.contains(one.successor().parsedLineage().clusterId()));
+  }
+
+  /**
+   * Records that a cluster is made from this revision. Its backup then counts as the successor of
+   * the lineage, and not as a loss of the later revisions. A failure to write is a warning.
+   */
+  public void recordRestore(Lineage lineage, long revision, Clock clock) {
+    OptionalWrites.tryWrite(
+        "the restore",
+        repository.warnings(),
+        () -> origins.recordRestore(lineage, revision, clock.instant()));
   }
 
   /**
@@ -209,11 +222,11 @@ public final class Successions {
 
   /** The heads of other histories whose cluster has the name or an endpoint of this one. */
   private List<Position> unrelatedHeads(Lineage lineage) throws IOException {
-    List<ConfiguredCluster> names = repository.owner(lineage).aliases();
+    List<ConfiguredCluster> names = new OwnerRecords(repository.origins()).read(lineage).aliases();
     List<Position> heads = new ArrayList<>();
     for (ClusterHistory other : ClusterHistory.read(origins, repository.lineages())) {
       for (LineageOutline head : other.has(lineage) ? List.<LineageOutline>of() : other.heads()) {
-        LineageOwner owner = repository.owner(head.lineage());
+        LineageOwner owner = new OwnerRecords(repository.origins()).read(head.lineage());
         if (head.hasBegun()
             && names.stream()
                 .anyMatch(name -> owner.fit(name).compareTo(LineageOwner.Fit.ENDPOINT) >= 0)) {
@@ -303,12 +316,14 @@ public final class Successions {
   /** The history of a lineage, without those that have not begun or belong to other clusters. */
   private ClusterHistory history(Lineage lineage) throws IOException {
     ClusterHistory whole = ClusterHistory.of(origins, lineage, repository.lineages());
-    LineageOwner owner = repository.owner(lineage);
+    LineageOwner owner = new OwnerRecords(repository.origins()).read(lineage);
     Set<Lineage> own = new HashSet<>(Set.of(lineage));
     for (LineageOutline one : whole.members()) {
       if (one.hasBegun()
           && (own.contains(one.lineage())
-              || !repository.owner(one.lineage()).isOtherClusterThan(owner))) {
+              || !new OwnerRecords(repository.origins())
+                  .read(one.lineage())
+                  .isOtherClusterThan(owner))) {
         own.add(one.lineage());
       }
     }

@@ -30,11 +30,13 @@ public record Successor(Lineage lineage, Continuity continuity) {
   }
 
   /**
-   * Finds the successor of {@code lineage} among {@code all}, preferring one that continues it. A
-   * lineage counts once its agent has recorded its origin.
+   * Finds the successor of a lineage, preferring one that continues it. A lineage counts once its
+   * agent has recorded its origin. Costs two requests for each lineage.
    */
-  static Optional<Successor> find(Origins origins, Lineage lineage, List<Lineage> all)
+  public static Optional<Successor> find(Repository repository, Lineage lineage)
       throws IOException {
+    Origins origins = repository.origins();
+    List<Lineage> all = repository.lineages();
     if (!hasCandidate(origins, lineage, all)) {
       return Optional.empty();
     }

@@ -7,7 +7,6 @@ import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +42,7 @@ public record UsedRevisions(long backedUp, List<ClusterStart> starts) {
     List<ClusterStart> starts = new ArrayList<>();
     for (Lineage lineage : lineages) {
       EntryLog log = origins.log(lineage);
-      long end = RepositoryDescriber.tail(log).map(LogTail::revision).orElse(0L);
+      long end = LogTail.read(log).map(LogTail::revision).orElse(0L);
       backedUp = end <= HIGHEST_CREDIBLE ? Math.max(backedUp, end) : backedUp;
       new ClusterStarts(log)
           .list().stream()

@@ -43,11 +43,7 @@ public final class WriterSilence {
    */
   public void await(Repository repository, Lineage lineage, WriterIdentity candidate, Clock clock)
       throws IOException {
-    await(repository.log(lineage), lineage, candidate, clock);
-  }
-
-  void await(EntryLog log, Lineage lineage, WriterIdentity candidate, Clock clock)
-      throws IOException {
+    EntryLog log = repository.log(lineage);
     Optional<WriterStatus> first = look(log);
     if (first.isEmpty() || first.get().holder().host().equals(candidate.host())) {
       return;

@@ -72,10 +72,11 @@ final class AgentBuildsTest {
   }
 
   private BackupAudit audit() {
-    return repository.audit(Histories.LINEAGE, Clock.systemUTC());
+    return new BackupAudit(repository, Histories.LINEAGE, Clock.systemUTC());
   }
 
   private List<BuildInfo> recorded() throws IOException {
-    return repository.agentBuilds(Histories.LINEAGE).stream().map(AgentBuild::build).toList();
+    return new AgentBuilds(repository.log(Histories.LINEAGE))
+        .read().stream().map(AgentBuild::build).toList();
   }
 }

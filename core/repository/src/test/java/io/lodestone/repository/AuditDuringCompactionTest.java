@@ -7,6 +7,8 @@ import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,7 +31,8 @@ final class AuditDuringCompactionTest {
     LongHistory history = new LongHistory(1);
     Histories.write(original, history.nextStretch(), 1);
     Histories.write(original, history.nextStretch(), 1);
-    List<RepositoryDescription.Range> expected = Repository.open(original).restorable(LINEAGE);
+    List<RepositoryDescription.Range> expected =
+        RepositoryDescriber.restorable(Repository.open(original), LINEAGE);
 
     int round = 0;
     AtomicInteger listingsLeft = new AtomicInteger();
@@ -39,10 +42,12 @@ final class AuditDuringCompactionTest {
           Repository.open(compactingBucket(Histories.copyOf(original), listingsLeft));
       Repository repository = cached ? opened.forReport() : opened;
 
-      BackupVerdict verdict = repository.audit(LINEAGE, Clock.systemUTC()).run();
+      BackupVerdict verdict = new BackupAudit(repository, LINEAGE, Clock.systemUTC()).run();
 
       assertThat(verdict.findings()).as("listing %d", round).isEmpty();
-      assertThat(repository.restorable(verdict)).as("listing %d", round).isEqualTo(expected);
+      assertThat(RepositoryDescriber.restorable(repository, verdict))
+          .as("listing %d", round)
+          .isEqualTo(expected);
     }
     assertThat(round - 1).as("rounds with a compaction").isGreaterThanOrEqualTo(2);
   }
@@ -61,7 +66,8 @@ final class AuditDuringCompactionTest {
 
   private static void compact(ObjectStore store) throws Exception {
     Repository repository = Repository.open(store);
-    repository.compact(
+    LogCompactor.compact(
+        repository,
         LINEAGE,
         new CompactionLevels(List.of(Duration.ofHours(12)), 1 << 20),
         WriterSettings.DEFAULT);

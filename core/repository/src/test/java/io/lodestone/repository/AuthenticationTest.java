@@ -22,12 +22,16 @@ import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.notes.InspectionRecords;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
@@ -79,7 +83,9 @@ final class AuthenticationTest {
     for (long revision : List.of(10, 20, 30, 50)) {
       assertThat(restore(KEYS, revision).keys()).isEqualTo(truth.at(revision).keys());
     }
-    assertThat(Repository.open(store, KEYS).verify(VerifyReport.Progress.NONE).problems())
+    assertThat(
+            RepositoryVerifier.verify(Repository.open(store, KEYS), VerifyReport.Progress.NONE)
+                .problems())
         .isEmpty();
   }
 
@@ -96,7 +102,7 @@ final class AuthenticationTest {
   @Test
   void beginsNewLineageIfNewestBaseLiesBeforePlainSpan() throws Exception {
     truth.backUp(store, ContentCipher.NONE, 10, 40);
-    Repository.open(store).compact(LINEAGE, LEVELS, Histories.SMALL_PARTS);
+    LogCompactor.compact(Repository.open(store), LINEAGE, LEVELS, Histories.SMALL_PARTS);
     truth.continueBackup(store, LENIENT, 0, 50);
     assertRefused(() -> restore(KEYS, 50));
     assertThat(restore(LENIENT, 50)).isEqualTo(truth.at(50));
@@ -112,9 +118,9 @@ final class AuthenticationTest {
 
     Repository repository = Repository.open(store, KEYS);
     assertThat(next).isEqualTo(LINEAGE.nextTimeline());
-    assertThat(State.restoredFrom(repository.source(next))).isEqualTo(truth.at(40));
+    assertThat(State.restoredFrom(new RepositorySource(repository, next))).isEqualTo(truth.at(40));
     assertRefused(() -> restore(KEYS, 30));
-    assertThat(repository.recordOrigin(next, "host")).isTrue();
+    assertThat(OriginFinder.record(repository, next, "host")).isTrue();
     assertThat(new Origins(store, KEYS).recorded(next).orElseThrow().relation())
         .isEqualTo(LineageOrigin.Relation.CONTINUES);
   }
@@ -171,12 +177,14 @@ final class AuthenticationTest {
     forger.coverWithSpan(log(KEYS), covered);
     Repository repository = Repository.open(store, KEYS);
 
-    assertThat(repository.compact(LINEAGE, LEVELS, Histories.SMALL_PARTS).merged()).isPositive();
+    assertThat(LogCompactor.compact(repository, LINEAGE, LEVELS, Histories.SMALL_PARTS).merged())
+        .isPositive();
 
     assertRefused(() -> log(KEYS).read(covered));
     assertRefused(
         () ->
-            repository.copyTo(
+            LineageCopier.copy(
+                repository,
                 Repository.openOrCreate(new MemoryObjectStore(), KEYS),
                 LINEAGE,
                 new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, n -> {})));
@@ -190,7 +198,7 @@ final class AuthenticationTest {
     String name = log(KEYS).names().entry(BASE_SEQ + 2);
     store.overwrite(name, new Forger(other).bytes(name));
 
-    BackupState state = Repository.open(store, KEYS).contents(LINEAGE, folder).at(30);
+    BackupState state = new BackupContents(Repository.open(store, KEYS), LINEAGE, folder).at(30);
 
     assertThatThrownBy(() -> state.get(ByteString.copyFromUtf8("absent")))
         .isInstanceOf(CorruptDataException.class);
@@ -264,16 +272,19 @@ final class AuthenticationTest {
     truth.backUp(store, ContentCipher.NONE, 10, 20);
     Repository repository = Repository.open(store, KEYS);
 
-    repository.addInspection(LINEAGE, ByteString.copyFromUtf8("secret key"));
+    new InspectionRecords(repository, LINEAGE).add(ByteString.copyFromUtf8("secret key"));
 
-    assertThat(forger.bytes(repository.inspections(LINEAGE).get(0)).toStringUtf8())
+    assertThat(
+            forger
+                .bytes(new InspectionRecords(repository, LINEAGE).newestFirst().get(0))
+                .toStringUtf8())
         .doesNotContain("secret key");
   }
 
   @Test
   void ignoresRevisionsThatWouldOverflowAfterBump() throws Exception {
     truth.backUp(store, KEYS, 10, 20);
-    RepositorySource source = Repository.open(store).source(LINEAGE);
+    RepositorySource source = new RepositorySource(Repository.open(store), LINEAGE);
     source.recordStart(new ClusterStart(LINEAGE, 20, 1_000), warning -> {});
     source.recordStart(new ClusterStart(LINEAGE, 20, Long.MAX_VALUE - 1), warning -> {});
     forger.edit(
@@ -288,8 +299,9 @@ final class AuthenticationTest {
 
   @Test
   void refusesRecoveryPlanThatWasAddedChangedOrMoved() throws Exception {
-    RecoveryRecords ours = new RecoveryRecords(store, KEYS);
-    RecoveryRecords theirs = new RecoveryRecords(store, ContentCipher.NONE);
+    RecoveryRecords ours = new RecoveryRecords(Repository.openOrCreate(store, KEYS));
+    RecoveryRecords theirs =
+        new RecoveryRecords(Repository.openOrCreate(store, ContentCipher.NONE));
     Plan real = new Plan("http://10.0.0.1:2380");
     Plan forged = new Plan("http://192.0.2.1:2380");
     assertThat(ours.propose(1, real)).isTrue();
@@ -304,7 +316,7 @@ final class AuthenticationTest {
     store.delete("recoveries/0000000001/plan.json");
     assertThat(theirs.propose(1, forged)).isTrue();
     assertRefused(() -> ours.requireAuthentic(1, forged));
-    new RecoveryRecords(store, LENIENT).requireAuthentic(1, forged);
+    new RecoveryRecords(Repository.openOrCreate(store, LENIENT)).requireAuthentic(1, forged);
   }
 
   /** Writes a base whose last value is too large to stay in the entry itself. */
@@ -362,7 +374,8 @@ final class AuthenticationTest {
   }
 
   private State restore(ContentCipher keys, long revision) throws Exception {
-    return State.restoredFrom(Repository.open(store, keys).source(LINEAGE).at(revision));
+    return State.restoredFrom(
+        new RepositorySource(Repository.open(store, keys), LINEAGE).at(revision));
   }
 
   private static void assertRefused(ThrowingCallable reading) {

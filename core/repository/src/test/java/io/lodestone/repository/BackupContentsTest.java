@@ -14,6 +14,7 @@ import io.lodestone.repository.objects.SharedS3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.file.FileObjectStore;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Compaction;
@@ -78,7 +79,7 @@ final class BackupContentsTest {
     ObjectStore store = new MemoryObjectStore();
     Histories.write(store, ITEMS, 3);
     checkAll(store);
-    Repository.open(store).compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
+    LogCompactor.compact(Repository.open(store), Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
     checkAll(store);
   }
 
@@ -100,7 +101,7 @@ final class BackupContentsTest {
     ObjectStore start = new MemoryObjectStore();
     Histories.write(start, ITEMS, 1);
     CompactionLevels low = new CompactionLevels(List.of(Duration.ofMillis(20)), 1L << 30);
-    Repository.open(start).compact(Histories.LINEAGE, low, Histories.SMALL_PARTS);
+    LogCompactor.compact(Repository.open(start), Histories.LINEAGE, low, Histories.SMALL_PARTS);
     for (Question question : QUESTIONS) {
       FaultyStore alone = new FaultyStore(start);
       List<Object> expected = question.ask(cached ? cachedContents(alone) : contents(alone));
@@ -112,8 +113,8 @@ final class BackupContentsTest {
             look,
             Histories.repeatable(
                 () ->
-                    Repository.open(store)
-                        .compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS)));
+                    LogCompactor.compact(
+                        Repository.open(store), Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS)));
         assertThat(question.ask(cached ? cachedContents(read) : contents(read)))
             .as("merged before look %d", look)
             .isEqualTo(expected);
@@ -122,7 +123,7 @@ final class BackupContentsTest {
   }
 
   private BackupContents cachedContents(ObjectStore store) throws Exception {
-    return Repository.open(store).withReadCache().contents(Histories.LINEAGE, folder);
+    return new BackupContents(Repository.open(store).withReadCache(), Histories.LINEAGE, folder);
   }
 
   @Test
@@ -320,7 +321,7 @@ final class BackupContentsTest {
   }
 
   private BackupContents contents(ObjectStore store) throws Exception {
-    return Repository.open(store).contents(Histories.LINEAGE, folder);
+    return new BackupContents(Repository.open(store), Histories.LINEAGE, folder);
   }
 
   private static ByteString bytes(String text) {

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -49,7 +52,7 @@ final class BackupVerdictTest {
   }
 
   private List<BackupVerdict.Kind> findings() throws IOException {
-    return repository.verdict(LINEAGE).findings().stream()
+    return BackupVerdict.read(repository, LINEAGE).findings().stream()
         .map(BackupVerdict.Finding::kind)
         .toList();
   }
@@ -59,13 +62,14 @@ final class BackupVerdictTest {
   void anAuditNoticesTheLossOfEachObjectThatTheNewestPointNeeds(Harm harm) throws Exception {
     for (String name : Harm.names(store, NAMES.root())) {
       ObjectStore damaged = Histories.copyOf(store);
-      BackupAudit running = Repository.open(damaged).audit(LINEAGE, CLOCK);
+      BackupAudit running = new BackupAudit(Repository.open(damaged), LINEAGE, CLOCK);
       assertThat(running.run().findings()).isEmpty();
 
       harm.apply(damaged, name);
 
       boolean needed = NAMES.seqNeeding(name).orElse(0) > 1;
-      for (BackupAudit audit : List.of(running, Repository.open(damaged).audit(LINEAGE, CLOCK))) {
+      for (BackupAudit audit :
+          List.of(running, new BackupAudit(Repository.open(damaged), LINEAGE, CLOCK))) {
         assertThat(audit.run().has(BackupVerdict.Kind.NEWEST_DAMAGED)).as(name).isEqualTo(needed);
       }
     }
@@ -84,7 +88,7 @@ final class BackupVerdictTest {
             return super.read(name, offset, length);
           }
         };
-    BackupAudit audit = Repository.open(counting).audit(LINEAGE, CLOCK);
+    BackupAudit audit = new BackupAudit(Repository.open(counting), LINEAGE, CLOCK);
     List<Long> rounds = new ArrayList<>();
     for (int i = 0; i < 14; i++) {
       reads.set(0);
@@ -103,40 +107,46 @@ final class BackupVerdictTest {
     String part = Harm.names(store, NAMES.parts()).get(0);
     ByteString whole = ByteString.readFrom(store.read(part, 0, Integer.MAX_VALUE));
     Harm.FLIPPED_AT_THE_END.apply(store, part);
-    assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isFalse();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
+        .isFalse();
     store.overwrite(part, whole);
 
-    assertThat(repository.audit(LINEAGE, CLOCK).runAndRecord("source", false).restorable())
+    assertThat(
+            new BackupAudit(repository, LINEAGE, CLOCK).runAndRecord("source", false).restorable())
         .isEmpty();
-    assertThat(repository.restorable(LINEAGE)).isEmpty();
+    assertThat(RepositoryDescriber.restorable(repository, LINEAGE)).isEmpty();
 
-    assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
+        .isTrue();
     assertThat(findings()).isEmpty();
-    assertThat(repository.verdict(LINEAGE).summary())
+    assertThat(BackupVerdict.read(repository, LINEAGE).summary())
         .startsWith("can be restored up to revision 18 ");
   }
 
   @Test
   void aFailedDrillStaysUntilOneOfThatRevisionOrALaterOnePasses() throws Exception {
-    repository.recordFailedDrill(LINEAGE, 18, "the hash differs", CLOCK);
+    new DrillProofs(repository.log(LINEAGE))
+        .recordFailure(18, "the hash differs", CLOCK, repository.warnings());
 
-    repository.prove(LINEAGE, proof(9, 600, 0.3), cluster.now());
+    new DrillProofs(repository.log(LINEAGE)).recordPass(proof(9, 600, 0.3), cluster.now());
     assertThat(findings()).containsExactly(BackupVerdict.Kind.DRILL_FAILED);
 
-    repository.prove(LINEAGE, proof(18, 600, 0.3), cluster.now());
+    new DrillProofs(repository.log(LINEAGE)).recordPass(proof(18, 600, 0.3), cluster.now());
     assertThat(findings()).isEmpty();
-    assertThat(repository.verdict(LINEAGE).proved().orElseThrow().stateAt())
+    assertThat(BackupVerdict.read(repository, LINEAGE).proved().orElseThrow().stateAt())
         .contains(cluster.now());
   }
 
   @Test
   void aVerdictThatNobodyHasRenewedIsStale() throws Exception {
-    assertThat(repository.verdict(LINEAGE).isStale(CLOCK.instant())).isTrue();
+    assertThat(BackupVerdict.read(repository, LINEAGE).isStale(CLOCK.instant())).isTrue();
 
-    BackupVerdict unused = repository.audit(LINEAGE, CLOCK).runAndRecord("source", false);
+    BackupVerdict unused =
+        new BackupAudit(repository, LINEAGE, CLOCK).runAndRecord("source", false);
 
-    assertThat(repository.verdict(LINEAGE).isStale(CLOCK.instant())).isFalse();
-    assertThat(repository.verdict(LINEAGE).isStale(CLOCK.instant().plusSeconds(300))).isTrue();
+    assertThat(BackupVerdict.read(repository, LINEAGE).isStale(CLOCK.instant())).isFalse();
+    assertThat(BackupVerdict.read(repository, LINEAGE).isStale(CLOCK.instant().plusSeconds(300)))
+        .isTrue();
   }
 
   @Test

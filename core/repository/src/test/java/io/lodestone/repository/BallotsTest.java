@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.lineage.LineageDrop;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnconditionalStore;
+import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.time.Clock;
@@ -87,8 +89,8 @@ final class BallotsTest {
   void aWriterWhoseAddressLacksTheChoiceFollowsTheRepository() throws Exception {
     memory.overwrite("repository.json", ByteString.copyFromUtf8(VERSION_6));
     Histories.write(plain, Histories.some(1), 10);
-    assertThat(Repository.open(plain).recoveries().propose(1, "one")).isTrue();
-    assertThat(Repository.open(plain).recoveries().propose(1, "other")).isFalse();
+    assertThat(new RecoveryRecords(Repository.open(plain)).propose(1, "one")).isTrue();
+    assertThat(new RecoveryRecords(Repository.open(plain)).propose(1, "other")).isFalse();
     assertThat(root()).isEqualTo(VERSION_6);
   }
 
@@ -107,11 +109,11 @@ final class BallotsTest {
   void aCopyDoesNotInheritTheChoice() throws Exception {
     Histories.write(chosen, Histories.some(1), 10);
     ObjectStore copy = new MemoryObjectStore();
-    Repository.open(chosen)
-        .copyTo(
-            Repository.openOrCreate(copy),
-            Histories.LINEAGE,
-            new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
+    LineageCopier.copy(
+        Repository.open(chosen),
+        Repository.openOrCreate(copy),
+        Histories.LINEAGE,
+        new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
     assertThat(Histories.read(copy)).isEqualTo(Histories.some(1));
     assertThat(ByteString.readFrom(copy.read("repository.json", 0, 100)).toStringUtf8())
         .isEqualTo(VERSION_6.replace('6', '2'));
@@ -121,7 +123,7 @@ final class BallotsTest {
   void droppingALineageRemovesTheBallotsOfItsLastWriter() throws Exception {
     Histories.write(chosen, Histories.some(1), 10);
     memory.overwrite("ballots/lineages/" + Histories.LINEAGE + "/log/9/vote", ByteString.EMPTY);
-    Repository.open(chosen).drop(Histories.LINEAGE, Clock.systemUTC());
+    LineageDrop.drop(Repository.open(chosen).log(Histories.LINEAGE), Clock.systemUTC().instant());
     assertThat(memory.list("ballots/", "")).isExhausted();
   }
 

@@ -9,10 +9,17 @@ import com.google.common.collect.Streams;
 import io.lodestone.api.LeaseId;
 import io.lodestone.repository.chain.BaseSet;
 import io.lodestone.repository.chain.LiveLeases;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.file.FileObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
+import io.lodestone.repository.verify.SnapshotComparator;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
@@ -113,7 +120,10 @@ final class BaseDraftTest {
     items.forEach(leases::take);
     assertThat(leases.live()).isEqualTo(expected.leases());
     assertThat(items).filteredOn(UserState.class::isInstance).hasSize(1);
-    assertThat(Repository.open(store).verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+    assertThat(
+            RepositoryVerifier.verify(Repository.open(store), VerifyReport.Progress.NONE)
+                .problems())
+        .isEmpty();
     return items;
   }
 
@@ -122,7 +132,8 @@ final class BaseDraftTest {
   void restoresFromRolledForwardBaseAlone(boolean inParts) throws Exception {
     Repository repository = Repository.openOrCreate(store);
     try (RepositoryWriter writer =
-        repository.openWriter(
+        Writers.open(
+            repository,
             Histories.CLUSTER,
             Histories.HOLDER,
             TakeoverTimeout.FORCED,
@@ -130,12 +141,17 @@ final class BaseDraftTest {
       log(writer, 0, 20);
       for (long end = 20; end < 110; end += 10) {
         base(writer, end);
-        assertThat(repository.compareWithSnapshot(LINEAGE, folder, Clock.systemUTC()).orElseThrow())
+        assertThat(
+                new SnapshotComparator(repository.log(LINEAGE), folder, Clock.systemUTC())
+                    .compareNewest()
+                    .orElseThrow())
             .extracting(SnapshotComparison::revision, SnapshotComparison::difference)
             .containsExactly(end + 2, Optional.empty());
-        repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
+        Expiry.run(
+            repository, new ExpiryPlanner(repository.log(LINEAGE)).plan(ONLY_NEWEST, Instant.MAX));
         assertThat(assertRestores(end + 10)).filteredOn(Complete.class::isInstance).hasSize(1);
-        assertThat(repository.verify(VerifyReport.Progress.NONE).orphans()).isZero();
+        assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).orphans())
+            .isZero();
       }
     }
     assertThat(draftObjects().isEmpty()).isEqualTo(!inParts);
@@ -150,17 +166,19 @@ final class BaseDraftTest {
       }
     }
     Repository repository = Repository.open(store);
-    repository.mark(LINEAGE, 41, Clock.systemUTC());
-    repository.mark(LINEAGE, 61, Clock.systemUTC());
-    repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
+    new Marks(repository.log(LINEAGE)).add(41, Clock.systemUTC());
+    new Marks(repository.log(LINEAGE)).add(61, Clock.systemUTC());
+    Expiry.run(
+        repository, new ExpiryPlanner(repository.log(LINEAGE)).plan(ONLY_NEWEST, Instant.MAX));
 
     assertThat(draftObjects().stream().map(BaseSet::of).distinct()).hasSize(3);
     for (long revision : List.of(41, 61, 70)) {
       assertRestores(revision);
     }
 
-    repository.unmark(LINEAGE, 41);
-    repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
+    new Marks(repository.log(LINEAGE)).remove(41);
+    Expiry.run(
+        repository, new ExpiryPlanner(repository.log(LINEAGE)).plan(ONLY_NEWEST, Instant.MAX));
     assertThat(draftObjects().stream().map(BaseSet::of).distinct()).hasSize(2);
     assertRestores(61);
   }
@@ -177,18 +195,21 @@ final class BaseDraftTest {
         assertThat(draft.synthesize(folder)).isTrue();
         log(writer, 50, 110);
         assertThat(
-                repository
-                    .compact(
+                LogCompactor.compact(
+                        repository,
                         LINEAGE,
                         new CompactionLevels(List.of(Duration.ofMillis(200)), 1 << 20),
                         Histories.SMALL_PARTS)
                     .merged())
             .isPositive();
-        repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
+        Expiry.run(
+            repository, new ExpiryPlanner(repository.log(LINEAGE)).plan(ONLY_NEWEST, Instant.MAX));
         writer.publish(draft);
         writer.commit();
       }
-      assertThat(repository.compareWithSnapshot(LINEAGE, folder, Clock.systemUTC()))
+      assertThat(
+              new SnapshotComparator(repository.log(LINEAGE), folder, Clock.systemUTC())
+                  .compareNewest())
           .as("a synthesized base is no witness")
           .isEmpty();
     }
@@ -215,7 +236,8 @@ final class BaseDraftTest {
       }
       assertRestores(end + 10);
       assertThat(draftObjects().stream().map(BaseSet::of).distinct())
-          .hasSize(Repository.open(store).describe(LINEAGE).bases().size() - 1);
+          .hasSize(
+              RepositoryDescriber.describe(Repository.open(store), LINEAGE).bases().size() - 1);
     }
   }
 
@@ -278,7 +300,8 @@ final class BaseDraftTest {
     }
     Repository repository = Repository.open(store);
     ObjectStore copy = new FileObjectStore(folder);
-    repository.copyTo(
+    LineageCopier.copy(
+        repository,
         Repository.openOrCreate(copy),
         LINEAGE,
         new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
@@ -286,10 +309,20 @@ final class BaseDraftTest {
     List<String> parts = draftObjects().stream().filter(name -> name.endsWith("/000002")).toList();
 
     store.delete(parts.get(0));
-    assertThat(repository.audit(LINEAGE, Clock.systemUTC()).run().problem().orElseThrow().kind())
+    assertThat(
+            new BackupAudit(repository, LINEAGE, Clock.systemUTC())
+                .run()
+                .problem()
+                .orElseThrow()
+                .kind())
         .isEqualTo(BackupVerdict.Kind.HISTORY_DAMAGED);
     store.delete(parts.get(1));
-    assertThat(repository.audit(LINEAGE, Clock.systemUTC()).run().problem().orElseThrow().kind())
+    assertThat(
+            new BackupAudit(repository, LINEAGE, Clock.systemUTC())
+                .run()
+                .problem()
+                .orElseThrow()
+                .kind())
         .isEqualTo(BackupVerdict.Kind.NEWEST_DAMAGED);
     assertThat(Histories.read(store))
         .as("by way of the first base")
@@ -297,7 +330,8 @@ final class BaseDraftTest {
     repository.addSecondRepository(copy);
     assertThat(
             Histories.read(
-                repository.source(LINEAGE).openAtBase(Reason.INITIAL), StreamOrder.atBase()))
+                new RepositorySource(repository, LINEAGE).openAtBase(Reason.INITIAL),
+                StreamOrder.atBase()))
         .isEqualTo(intact);
   }
 }

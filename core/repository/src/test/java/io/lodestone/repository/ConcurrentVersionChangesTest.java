@@ -25,7 +25,7 @@ final class ConcurrentVersionChangesTest {
         turns.begin(
             store, own -> new RepositoryRoot(own).announce(RepositoryRoot.ENCRYPTED_VERSION));
         turns.begin(store, own -> new RepositoryRoot(own).announce(RepositoryRoot.PART_VERSION));
-        turns.begin(store, own -> Repository.open(own).upgradeFormat());
+        turns.begin(store, own -> Repository.open(own).root().announceNotices());
         if (ballots) {
           turns.begin(store, own -> new RepositoryRoot(new BallotStore(own)).requireConditions());
         }
@@ -48,7 +48,8 @@ final class ConcurrentVersionChangesTest {
 
     assertThatThrownBy(
             () ->
-                repository.openWriter(
+                Writers.open(
+                    repository,
                     Histories.CLUSTER,
                     Histories.HOLDER,
                     TakeoverTimeout.FORCED,

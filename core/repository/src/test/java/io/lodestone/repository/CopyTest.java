@@ -11,12 +11,18 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.file.FileObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -188,9 +194,12 @@ final class CopyTest {
   }
 
   private static RepositoryWriter forced(ObjectStore store) throws IOException {
-    return Repository.open(store)
-        .openWriter(
-            Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.FORCED, Histories.SMALL_PARTS);
+    return Writers.open(
+        Repository.open(store),
+        Histories.CLUSTER,
+        Histories.HOLDER,
+        TakeoverTimeout.FORCED,
+        Histories.SMALL_PARTS);
   }
 
   @Test
@@ -219,7 +228,7 @@ final class CopyTest {
   }
 
   private static void compactPlainly(ObjectStore store) throws IOException, InterruptedException {
-    Repository.open(store).compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
+    LogCompactor.compact(Repository.open(store), Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
   }
 
   @Test
@@ -235,7 +244,7 @@ final class CopyTest {
     }
     RetentionPolicy hour = RetentionPolicy.parse("any point for 1 h");
     Repository opened = Repository.open(from);
-    opened.expire(opened.planExpiry(Histories.LINEAGE, hour, history.now()));
+    Expiry.run(opened, new ExpiryPlanner(opened.log(Histories.LINEAGE)).plan(hour, history.now()));
     for (ObjectStore copy : List.of(to, new MemoryObjectStore())) {
       boolean died = true;
       for (int change = 1; died; change++) {
@@ -248,9 +257,11 @@ final class CopyTest {
       copy(from, copy, 2);
       assertThat(Histories.lastSeq(copy)).isEqualTo(Histories.lastSeq(from)).isGreaterThan(after);
     }
-    assertThat(Repository.open(to).describe().lineages().get(0).ranges())
+    assertThat(RepositoryDescriber.describe(Repository.open(to)).lineages().get(0).ranges())
         .as("what the copy had stays")
-        .hasSizeGreaterThan(Repository.open(from).describe().lineages().get(0).ranges().size() - 1);
+        .hasSizeGreaterThan(
+            RepositoryDescriber.describe(Repository.open(from)).lineages().get(0).ranges().size()
+                - 1);
   }
 
   @Test
@@ -295,7 +306,8 @@ final class CopyTest {
     }
     compact(from, HIGHER);
     copy(from, to, 2);
-    ResumePosition position = Repository.open(to).lastPosition(Histories.LINEAGE).orElseThrow();
+    ResumePosition position =
+        ResumePosition.last(Repository.open(to).log(Histories.LINEAGE)).orElseThrow();
     assertThat(position.end().orElseThrow().leases()).isEqualTo(history.leases());
   }
 
@@ -334,12 +346,12 @@ final class CopyTest {
           Histories.repeatable(
               () -> {
                 try (RepositoryWriter writer =
-                    Repository.open(to)
-                        .openWriter(
-                            Histories.CLUSTER,
-                            Histories.HOLDER,
-                            TakeoverTimeout.FORCED,
-                            Histories.SMALL_PARTS)) {
+                    Writers.open(
+                        Repository.open(to),
+                        Histories.CLUSTER,
+                        Histories.HOLDER,
+                        TakeoverTimeout.FORCED,
+                        Histories.SMALL_PARTS)) {
                   taken.add(writer.resumeFrom());
                   Histories.feed(writer, Histories.behind(writer.resumeFrom(), ITEMS), 4);
                 }
@@ -401,11 +413,11 @@ final class CopyTest {
   @Test
   void marksAreCopied() throws Exception {
     ObjectStore from = written(ITEMS);
-    Repository.open(from).mark(Histories.LINEAGE, 40, Histories.SMALL_PARTS.clock());
+    new Marks(Repository.open(from).log(Histories.LINEAGE)).add(40, Histories.SMALL_PARTS.clock());
     ObjectStore to = new MemoryObjectStore();
     copy(from, to, 2);
-    assertThat(Repository.open(to).marks(Histories.LINEAGE))
-        .isEqualTo(Repository.open(from).marks(Histories.LINEAGE));
+    assertThat(new Marks(Repository.open(to).log(Histories.LINEAGE)).list())
+        .isEqualTo(new Marks(Repository.open(from).log(Histories.LINEAGE)).list());
   }
 
   @Test
@@ -417,15 +429,16 @@ final class CopyTest {
     ObjectStore to = new MemoryObjectStore();
     copy(from, to, 2);
     write(from, keys, ITEMS.subList(split, ITEMS.size()));
-    Repository.open(from, keys).compact(Histories.LINEAGE, HIGHER, Histories.SMALL_PARTS);
+    LogCompactor.compact(
+        Repository.open(from, keys), Histories.LINEAGE, HIGHER, Histories.SMALL_PARTS);
     assertThatThrownBy(() -> copy(from, to, 2)).hasMessageContaining("encrypted");
     try (Repository source = Repository.open(from, keys);
         Repository target = Repository.openOrCreate(to, keys)) {
-      source.copyTo(target, Histories.LINEAGE, settings(2));
-      assertThat(target.verify(Progress.NONE).problems()).isEmpty();
+      LineageCopier.copy(source, target, Histories.LINEAGE, settings(2));
+      assertThat(RepositoryVerifier.verify(target, Progress.NONE).problems()).isEmpty();
       assertThat(
               Histories.read(
-                  target.source(Histories.LINEAGE).openAtBase(Reason.INITIAL),
+                  new RepositorySource(target, Histories.LINEAGE).openAtBase(Reason.INITIAL),
                   StreamOrder.atBase()))
           .isEqualTo(ITEMS);
     }
@@ -434,12 +447,12 @@ final class CopyTest {
   private static void write(ObjectStore store, ContentCipher cipher, List<StreamItem> items)
       throws Exception {
     try (RepositoryWriter writer =
-        Repository.openOrCreate(store, cipher)
-            .openWriter(
-                Histories.CLUSTER,
-                Histories.HOLDER,
-                TakeoverTimeout.WHEN_SILENT,
-                Histories.SMALL_PARTS)) {
+        Writers.open(
+            Repository.openOrCreate(store, cipher),
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            Histories.SMALL_PARTS)) {
       Histories.feed(writer, items, 1);
     }
   }
@@ -478,13 +491,14 @@ final class CopyTest {
 
   private static RepositoryCopyReport copy(ObjectStore from, ObjectStore to, int parallel)
       throws IOException, InterruptedException {
-    return Repository.open(from)
-        .copyTo(Repository.openOrCreate(to), Histories.LINEAGE, settings(parallel));
+    return LineageCopier.copy(
+        Repository.open(from), Repository.openOrCreate(to), Histories.LINEAGE, settings(parallel));
   }
 
   private static void compact(ObjectStore store, CompactionLevels levels) throws Exception {
     CompactionReport unused =
-        Repository.open(store).compact(Histories.LINEAGE, levels, Histories.SMALL_PARTS);
+        LogCompactor.compact(
+            Repository.open(store), Histories.LINEAGE, levels, Histories.SMALL_PARTS);
   }
 
   private static void checkIs(ObjectStore store, List<StreamItem> items) throws Exception {
@@ -493,6 +507,6 @@ final class CopyTest {
   }
 
   private static VerifyReport verify(ObjectStore store) throws Exception {
-    return Repository.open(store).verify(Progress.NONE);
+    return RepositoryVerifier.verify(Repository.open(store), Progress.NONE);
   }
 }

@@ -8,6 +8,7 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ final class CrashTest {
       continueOn(store);
 
       assertThat(Histories.read(store)).as("after change %d", change).isEqualTo(ITEMS);
-      VerifyReport report = Repository.open(store).verify(Progress.NONE);
+      VerifyReport report = RepositoryVerifier.verify(Repository.open(store), Progress.NONE);
       assertThat(report.problems()).isEmpty();
     }
   }

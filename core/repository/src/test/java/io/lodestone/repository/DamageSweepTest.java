@@ -17,11 +17,17 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.FrameReader;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.maintenance.CompactBackup;
+import io.lodestone.repository.notes.SecondRepositories;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.IntactRevisionRemedy;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -115,7 +121,7 @@ final class DamageSweepTest {
     Set<Long> restorable = new TreeSet<>();
     for (long revision = 5; revision <= newest; revision++) {
       RepositorySource source =
-          repository.source(LINEAGE).readingAhead((int) revision % 2).at(revision);
+          new RepositorySource(repository, LINEAGE).readingAhead((int) revision % 2).at(revision);
       try {
         assertThat(SimulatedCluster.restore(source)).isEqualTo(cluster.stateAt(revision));
       } catch (LodestoneException e) {
@@ -124,8 +130,7 @@ final class DamageSweepTest {
       }
       restorable.add(revision);
       Map<ByteString, RevisionRecord> read = new HashMap<>();
-      repository
-          .contents(LINEAGE, folder)
+      new BackupContents(repository, LINEAGE, folder)
           .rows(KeyRange.all(), revision, row -> read.put(row.key(), row));
       assertThat(read).isEqualTo(cluster.stateAt(revision));
     }
@@ -148,10 +153,10 @@ final class DamageSweepTest {
 
   private static void assertVerdictPromisesOnly(
       Set<Long> possible, Repository repository, String what) throws Exception {
-    VerifyReport unused = repository.verify(VerifyReport.Progress.NONE);
-    BackupVerdict verdict = repository.audit(LINEAGE, Clock.systemUTC()).run();
+    VerifyReport unused = RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE);
+    BackupVerdict verdict = new BackupAudit(repository, LINEAGE, Clock.systemUTC()).run();
     assertThat(verdict.restorable().orElseThrow().revision()).as(what).isIn(possible);
-    for (RepositoryDescription.Range range : repository.restorable(verdict)) {
+    for (RepositoryDescription.Range range : RepositoryDescriber.restorable(repository, verdict)) {
       assertThat(LongStream.rangeClosed(range.firstRevision(), range.lastRevision()))
           .as(what)
           .isSubsetOf(possible);
@@ -232,7 +237,7 @@ final class DamageSweepTest {
     write(2);
     String address = folder.resolve("copy").toString();
     copy(intact, address);
-    Repository.open(intact).recordCopy(LINEAGE, address);
+    SecondRepositories.record(Repository.open(intact).log(LINEAGE), address, warning -> {});
     if (compacted) {
       cluster.backUp(
           intact, List.of(List.of(new Complete(newest, cluster.now().plusSeconds(100)))));
@@ -243,7 +248,8 @@ final class DamageSweepTest {
       Harm.CUT.apply(store, name);
       try (Repository repository = Repository.open(store).warningTo(warnings::add)) {
         for (long revision : List.of(FIRST_BASE, 12L, secondBase, newest)) {
-          assertThat(SimulatedCluster.restore(repository.source(LINEAGE).at(revision)))
+          assertThat(
+                  SimulatedCluster.restore(new RepositorySource(repository, LINEAGE).at(revision)))
               .as("%s at %d", name, revision)
               .isEqualTo(cluster.stateAt(revision));
         }
@@ -254,16 +260,17 @@ final class DamageSweepTest {
 
   private static void copy(ObjectStore from, String address) throws Exception {
     try (Repository copy = Repository.openOrCreate(ObjectStores.open(address))) {
-      Repository.open(from)
-          .copyTo(
-              copy,
-              LINEAGE,
-              new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
+      LineageCopier.copy(
+          Repository.open(from),
+          copy,
+          LINEAGE,
+          new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
     }
   }
 
   private static CompactionReport compact(ObjectStore store) throws Exception {
-    return Repository.open(store).compact(LINEAGE, CompactionLevels.DEFAULT, Histories.SMALL_PARTS);
+    return LogCompactor.compact(
+        Repository.open(store), LINEAGE, CompactionLevels.DEFAULT, Histories.SMALL_PARTS);
   }
 
   @Test
@@ -279,7 +286,7 @@ final class DamageSweepTest {
         boolean needed = needsIt(name);
 
         Throwable refusal =
-            catchThrowable(() -> repository.expire(LINEAGE, newestBase, Clock.systemUTC()));
+            catchThrowable(() -> Expiry.run(repository, LINEAGE, newestBase, Clock.systemUTC()));
 
         if (needed) {
           assertThat(Harm.names(store, NAMES.entries()))
@@ -287,8 +294,10 @@ final class DamageSweepTest {
               .containsAll(before.subList(1, before.size()));
         } else {
           assertThat(refusal).as("%s %s", name, harm).isNull();
-          assertThat(repository.describe(LINEAGE).bases()).as("%s %s", name, harm).hasSize(1);
-          assertThat(SimulatedCluster.restore(repository.source(LINEAGE)))
+          assertThat(RepositoryDescriber.describe(repository, LINEAGE).bases())
+              .as("%s %s", name, harm)
+              .hasSize(1);
+          assertThat(SimulatedCluster.restore(new RepositorySource(repository, LINEAGE)))
               .isEqualTo(cluster.stateAt(newest));
         }
       }
@@ -298,7 +307,7 @@ final class DamageSweepTest {
   /** Whether the usual way to the newest point leads through an object. */
   private boolean needsIt(String name) throws IOException {
     return NAMES.seqNeeding(name).orElse(0)
-        >= Repository.open(intact).source(LINEAGE).plan().baseSeq();
+        >= new RepositorySource(Repository.open(intact), LINEAGE).plan().baseSeq();
   }
 
   @Test
@@ -335,13 +344,14 @@ final class DamageSweepTest {
       assertThat(compact(store).merged()).as("%s", harm).isPositive();
 
       try (Repository copy = Repository.open(ObjectStores.open(address))) {
-        assertThat(copy.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
-        assertThat(SimulatedCluster.restore(copy.source(LINEAGE)))
+        assertThat(RepositoryVerifier.verify(copy, VerifyReport.Progress.NONE).problems())
+            .isEmpty();
+        assertThat(SimulatedCluster.restore(new RepositorySource(copy, LINEAGE)))
             .isEqualTo(cluster.stateAt(newest));
-        assertThat(SimulatedCluster.restore(copy.source(LINEAGE).at(10)))
+        assertThat(SimulatedCluster.restore(new RepositorySource(copy, LINEAGE).at(10)))
             .isEqualTo(cluster.stateAt(10));
       }
-      assertThat(Repository.open(store).verdict(LINEAGE).problem().orElseThrow().kind())
+      assertThat(BackupVerdict.read(Repository.open(store), LINEAGE).problem().orElseThrow().kind())
           .isEqualTo(BackupVerdict.Kind.HISTORY_DAMAGED);
     }
   }
@@ -350,14 +360,14 @@ final class DamageSweepTest {
   void aTimeIsFoundUnlessItLiesInADamagedEntry() throws Exception {
     write(0);
     Instant start = Instant.parse("2026-01-01T00:00:09Z");
-    RepositorySource whole = Repository.open(intact).source(LINEAGE);
+    RepositorySource whole = new RepositorySource(Repository.open(intact), LINEAGE);
     for (String name : Harm.names(intact, NAMES.entries())) {
       ObjectStore store = Histories.copyOf(intact);
       Harm.DELETED.apply(store, name);
       int found = 0;
       for (Instant time = start; !time.isAfter(cluster.now()); time = time.plusSeconds(1)) {
         try {
-          assertThat(Repository.open(store).source(LINEAGE).at(time).until())
+          assertThat(new RepositorySource(Repository.open(store), LINEAGE).at(time).until())
               .as("%s at %s", name, time)
               .isEqualTo(whole.at(time).until());
           found++;
@@ -378,21 +388,24 @@ final class DamageSweepTest {
     Instant time = cluster.now();
     Harm.FLIPPED_AT_THE_END.apply(intact, NAMES.entry(2));
     Repository repository = Repository.open(intact).warningTo(warnings::add);
-    assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isFalse();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
+        .isFalse();
     try (RepositoryWriter writer =
-        repository.openWriterAfter(
-            repository.verdict(LINEAGE),
+        Writers.openAfter(
+            repository,
+            BackupVerdict.read(repository, LINEAGE).lineage(),
+            BackupVerdict.read(repository, LINEAGE).damage(),
             Optional.empty(),
             Histories.HOLDER,
             TakeoverTimeout.WHEN_SILENT,
             Histories.SMALL_PARTS)) {
       cluster.write(3);
       Histories.feed(writer, cluster.base(Reason.INITIAL, -1), 1);
-      assertThat(repository.recordOrigin(writer.lineage(), "source")).isTrue();
+      assertThat(OriginFinder.record(repository, writer.lineage(), "source")).isTrue();
     }
 
     RepositorySource then =
-        repository.resolver(Clock.systemUTC()).toRestore(RecoveryTarget.of(time));
+        new LineageResolver(repository, Clock.systemUTC()).toRestore(RecoveryTarget.of(time));
 
     assertThat(then.lineage()).isEqualTo(LINEAGE);
     assertThat(SimulatedCluster.restore(then)).isEqualTo(cluster.stateAt(5));
@@ -407,7 +420,8 @@ final class DamageSweepTest {
     write(0);
     Harm.DELETED.apply(intact, NAMES.entry(Histories.lastSeq(intact)));
 
-    assertThatThrownBy(() -> SimulatedCluster.restore(Repository.open(intact).source(LINEAGE)))
+    assertThatThrownBy(
+            () -> SimulatedCluster.restore(new RepositorySource(Repository.open(intact), LINEAGE)))
         .isInstanceOfSatisfying(
             CorruptDataException.class,
             e ->

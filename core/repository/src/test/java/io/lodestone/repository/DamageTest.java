@@ -12,6 +12,7 @@ import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -120,7 +121,8 @@ final class DamageTest {
     store.overwrite(NAMES.entry(1L << 40) + "-fa912b5f", ByteString.EMPTY);
 
     assertThat(Histories.read(store)).isEqualTo(items);
-    VerifyReport report = Repository.open(store).verify(VerifyReport.Progress.NONE);
+    VerifyReport report =
+        RepositoryVerifier.verify(Repository.open(store), VerifyReport.Progress.NONE);
     assertThat(report.problems()).isEmpty();
     assertThat(report.orphans()).isEqualTo(2);
   }
@@ -148,7 +150,7 @@ final class DamageTest {
             .reduce((older, newer) -> newer)
             .map(item -> ((RevisionRecord) item).key())
             .orElseThrow();
-    BackupContents contents = Repository.open(store).contents(Histories.LINEAGE, folder);
+    BackupContents contents = new BackupContents(Repository.open(store), Histories.LINEAGE, folder);
     List<KeyVersion> whole = versions(contents, key);
     for (String name : indexes) {
       ByteString bytes = bytes(name);
@@ -190,7 +192,8 @@ final class DamageTest {
               return super.read(object, offset, length);
             }
           };
-      assertThatThrownBy(() -> Repository.open(away).verify(VerifyReport.Progress.NONE))
+      assertThatThrownBy(
+              () -> RepositoryVerifier.verify(Repository.open(away), VerifyReport.Progress.NONE))
           .isInstanceOf(UnreachableStoreException.class);
     }
   }
@@ -208,7 +211,7 @@ final class DamageTest {
   @Test
   void partsOfAWriterThatDiedAreCountedAndHarmless() throws Exception {
     store.create(NAMES.part(LineageObjectNames.set(9, 1), 1), ByteString.copyFromUtf8("left over"));
-    VerifyReport report = Repository.open(store).verify(Progress.NONE);
+    VerifyReport report = RepositoryVerifier.verify(Repository.open(store), Progress.NONE);
     assertThat(report.isIntact()).isTrue();
     assertThat(report.orphans()).isEqualTo(1);
     assertThat(report.records())
@@ -244,7 +247,7 @@ final class DamageTest {
   }
 
   private List<String> problems() throws Exception {
-    return Repository.open(store).verify(Progress.NONE).problems().stream()
+    return RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems().stream()
         .map(VerifyReport.Problem::object)
         .toList();
   }

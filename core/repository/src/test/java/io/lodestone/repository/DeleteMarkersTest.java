@@ -9,9 +9,14 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,14 +46,16 @@ final class DeleteMarkersTest {
 
     for (Repository repository :
         List.of(Repository.open(bucket), Repository.open(bucket).forReport())) {
-      assertThat(repository.resolver(CLOCK).current()).isEqualTo(LINEAGE);
-      BackupVerdict verdict = repository.audit(LINEAGE, CLOCK).run();
+      assertThat(new LineageResolver(repository, CLOCK).current()).isEqualTo(LINEAGE);
+      BackupVerdict verdict = new BackupAudit(repository, LINEAGE, CLOCK).run();
       assertThat(verdict.findings()).isEmpty();
-      assertThat(repository.restorable(verdict)).isEqualTo(expected.restorable(LINEAGE));
-      assertThat(repository.describe(LINEAGE)).isEqualTo(expected.describe(LINEAGE));
-      assertThat(repository.predecessors(LINEAGE).list()).isEmpty();
-      assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).plan())
-          .isEqualTo(expected.source(LINEAGE).plan());
+      assertThat(RepositoryDescriber.restorable(repository, verdict))
+          .isEqualTo(RepositoryDescriber.restorable(expected, LINEAGE));
+      assertThat(RepositoryDescriber.describe(repository, LINEAGE))
+          .isEqualTo(RepositoryDescriber.describe(expected, LINEAGE));
+      assertThat(new PredecessorRetention(repository, LINEAGE).list()).isEmpty();
+      assertThat(new LineageResolver(repository, CLOCK).toRestore(RecoveryTarget.NEWEST).plan())
+          .isEqualTo(new RepositorySource(expected, LINEAGE).plan());
     }
     assertThat(UsedRevisions.ofAllLineages(bucket)).isEqualTo(UsedRevisions.ofAllLineages(plain));
     assertThat(Histories.read(bucket)).isEqualTo(Histories.read(plain));
@@ -64,9 +71,9 @@ final class DeleteMarkersTest {
       ObjectStore damaged = Histories.copyOf(plain);
       damaged.delete(lost.name());
 
-      BackupVerdict expected = Repository.open(damaged).audit(LINEAGE, CLOCK).run();
+      BackupVerdict expected = new BackupAudit(Repository.open(damaged), LINEAGE, CLOCK).run();
       BackupVerdict verdict =
-          Repository.open(new MarkerCountingBucket(damaged)).audit(LINEAGE, CLOCK).run();
+          new BackupAudit(Repository.open(new MarkerCountingBucket(damaged)), LINEAGE, CLOCK).run();
 
       assertThat(verdict.restorable()).as(lost.name()).isEqualTo(expected.restorable());
       assertThat(verdict.damage()).as(lost.name()).isEqualTo(expected.damage());
@@ -110,13 +117,16 @@ final class DeleteMarkersTest {
       Histories.write(plain, history.nextStretch(), 1);
     }
     Repository repository = Repository.open(bucket);
-    repository.recordOrigin(LINEAGE, "host [endpoint]");
-    repository.compact(
+    OriginFinder.record(repository, LINEAGE, "host [endpoint]");
+    LogCompactor.compact(
+        repository,
         LINEAGE,
         new CompactionLevels(List.of(Duration.ofHours(12)), 1 << 20),
         WriterSettings.DEFAULT);
-    repository.expire(
-        repository.planExpiry(LINEAGE, RetentionPolicy.parse("any point for 4 d"), history.now()));
+    Expiry.run(
+        repository,
+        new ExpiryPlanner(repository.log(LINEAGE))
+            .plan(RetentionPolicy.parse("any point for 4 d"), history.now()));
     assertThat(bucket.list(NAMES.entries(), "")).hasNext();
     assertThat(bucket.takePassed()).hasSizeGreaterThan(50);
   }

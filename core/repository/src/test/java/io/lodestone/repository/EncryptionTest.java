@@ -12,6 +12,7 @@ import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.maintenance.SynthesizeBase;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
@@ -19,6 +20,9 @@ import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.file.FileObjectStore;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -66,19 +70,23 @@ final class EncryptionTest {
     write(store, KEYS, ITEMS);
     assertThat(read(store, KEYS)).isEqualTo(ITEMS);
     Repository repository = Repository.open(store, KEYS);
-    repository.compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
+    LogCompactor.compact(repository, Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
     assertThat(read(store, KEYS)).isEqualTo(ITEMS);
-    BackupContents contents = repository.contents(Histories.LINEAGE, folder);
+    BackupContents contents = new BackupContents(repository, Histories.LINEAGE, folder);
     RevisionRecord last = lastPut();
     assertThat(contents.get(last.key(), 60)).contains(last);
     List<KeyVersion> versions = new ArrayList<>();
     contents.history(last.key(), versions::add);
     assertThat(versions).last().extracting(KeyVersion::revision).isEqualTo(last.main());
     assertThat(
-            repository.synthesizeBase(
-                Histories.LINEAGE, new WriterIdentity("m", "h", 1), Histories.SMALL_PARTS, folder))
+            SynthesizeBase.build(
+                repository,
+                Histories.LINEAGE,
+                new WriterIdentity("m", "h", 1),
+                Histories.SMALL_PARTS,
+                folder))
         .isTrue();
-    assertThat(repository.verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(repository, Progress.NONE).problems()).isEmpty();
     nothingIsInTheClear(store);
   }
 
@@ -128,11 +136,15 @@ final class EncryptionTest {
     ObjectStore store = new MemoryObjectStore();
     write(store, KEYS, ITEMS);
     Repository keyless = Repository.open(store);
-    assertThat(keyless.describe().lineages().get(0).ranges().get(0).lastRevision()).isEqualTo(60);
+    assertThat(
+            RepositoryDescriber.describe(keyless).lineages().get(0).ranges().get(0).lastRevision())
+        .isEqualTo(60);
     needsAKey(() -> read(store, ContentCipher.NONE));
-    needsAKey(() -> keyless.contents(Histories.LINEAGE, folder).get(lastPut().key(), 60));
-    needsAKey(() -> keyless.verify(Progress.NONE));
-    needsAKey(() -> keyless.compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS));
+    needsAKey(
+        () -> new BackupContents(keyless, Histories.LINEAGE, folder).get(lastPut().key(), 60));
+    needsAKey(() -> RepositoryVerifier.verify(keyless, Progress.NONE));
+    needsAKey(
+        () -> LogCompactor.compact(keyless, Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS));
     needsAKey(() -> write(store, ContentCipher.NONE, List.of()));
 
     Keyset other = Keyset.generate();
@@ -163,7 +175,8 @@ final class EncryptionTest {
     assertThat(rotated.keyIds()).hasSize(2).containsAll(KEYS.keyIds());
     write(store, rotated, ITEMS.subList(middle, ITEMS.size()));
     assertThat(read(store, rotated)).isEqualTo(ITEMS);
-    assertThat(Repository.open(store, rotated).verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(Repository.open(store, rotated), Progress.NONE).problems())
+        .isEmpty();
     assertThatThrownBy(() -> read(store, KEYS))
         .hasMessageContaining("key " + rotated.newest().orElseThrow().keyId());
   }
@@ -251,19 +264,20 @@ final class EncryptionTest {
   private static void write(ObjectStore store, ContentCipher cipher, List<StreamItem> items)
       throws Exception {
     try (RepositoryWriter writer =
-        Repository.openOrCreate(store, cipher)
-            .openWriter(
-                Histories.CLUSTER,
-                Histories.HOLDER,
-                TakeoverTimeout.WHEN_SILENT,
-                Histories.SMALL_PARTS)) {
+        Writers.open(
+            Repository.openOrCreate(store, cipher),
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            Histories.SMALL_PARTS)) {
       Histories.feed(writer, items, 5);
     }
   }
 
   private static List<StreamItem> read(ObjectStore store, ContentCipher cipher) throws Exception {
     return Histories.read(
-        Repository.open(store, cipher).source(Histories.LINEAGE).openAtBase(Reason.INITIAL),
+        new RepositorySource(Repository.open(store, cipher), Histories.LINEAGE)
+            .openAtBase(Reason.INITIAL),
         StreamOrder.atBase());
   }
 

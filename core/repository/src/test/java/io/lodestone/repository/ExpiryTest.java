@@ -15,9 +15,15 @@ import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.maintenance.ExpireBackup;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -92,7 +98,8 @@ final class ExpiryTest {
     for (int round = 0; round < 4; round++) {
       live(life, 1 + random.nextInt(6));
       if (random.nextBoolean()) {
-        Repository.open(store).compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
+        LogCompactor.compact(
+            Repository.open(store), Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
       }
       diesBefore(1 + random.nextInt(60), policy, life.now());
       checkPromises(store, policy, life.now());
@@ -126,7 +133,7 @@ final class ExpiryTest {
     live(life, 15);
     long before = objects(store);
     ExpiryPlan plan = plan(store, POLICY, life.now());
-    ExpiryReport report = Repository.open(store).expire(plan);
+    ExpiryReport report = Expiry.run(Repository.open(store), plan);
 
     assertThat(report.objects()).isEqualTo(plan.objects()).isPositive();
     assertThat(report.bytes()).isEqualTo(plan.bytes());
@@ -138,7 +145,13 @@ final class ExpiryTest {
     LongHistory life = new LongHistory(3);
     live(life, 10);
     expire(store, new RetentionPolicy(Duration.ZERO, List.of()), life.now());
-    Instant oldest = Repository.open(whole).describe().lineages().get(0).ranges().get(0).from();
+    Instant oldest =
+        RepositoryDescriber.describe(Repository.open(whole))
+            .lineages()
+            .get(0)
+            .ranges()
+            .get(0)
+            .from();
     assertThatThrownBy(() -> Histories.source(store).at(oldest))
         .isInstanceOf(LodestoneException.class)
         .hasMessageContaining("is not in the backup");
@@ -153,18 +166,19 @@ final class ExpiryTest {
     RetentionPolicy none = new RetentionPolicy(Duration.ZERO, List.of());
     Repository repository = Repository.open(store);
     long marked = describe().ranges().get(0).firstRevision() + 3;
-    repository.mark(Histories.LINEAGE, marked, Clock.systemUTC());
+    new Marks(repository.log(Histories.LINEAGE)).add(marked, Clock.systemUTC());
     expire(store, none, life.now());
     assertThat(rows(Histories.source(store).at(marked)))
         .isEqualTo(rows(Histories.source(whole).at(marked)));
 
-    repository.unmark(Histories.LINEAGE, marked);
+    new Marks(repository.log(Histories.LINEAGE)).remove(marked);
     expire(store, none, life.now());
     assertThatThrownBy(() -> rows(Histories.source(store).at(marked)))
         .isInstanceOf(LodestoneException.class);
-    assertThatThrownBy(() -> repository.mark(Histories.LINEAGE, marked, Clock.systemUTC()))
+    assertThatThrownBy(
+            () -> new Marks(repository.log(Histories.LINEAGE)).add(marked, Clock.systemUTC()))
         .isInstanceOf(LodestoneException.class);
-    assertThat(repository.marks(Histories.LINEAGE)).isEmpty();
+    assertThat(new Marks(repository.log(Histories.LINEAGE)).list()).isEmpty();
   }
 
   @Test
@@ -175,15 +189,19 @@ final class ExpiryTest {
     Repository repository = Repository.open(store);
     long marked = describe().ranges().get(0).firstRevision() + 3;
     Clock now = Clock.fixed(life.now(), ZoneOffset.UTC);
-    repository.markUntil(Histories.LINEAGE, marked, life.now().plusSeconds(60), now);
-    repository.expire(Histories.LINEAGE, none, now);
+    new Marks(repository.log(Histories.LINEAGE))
+        .set(new Mark(marked, now.instant(), Optional.of(life.now().plusSeconds(60))));
+    Expiry.run(repository, Histories.LINEAGE, none, now);
     assertThat(rows(Histories.source(store).at(marked))).isNotEmpty();
 
     Clock later = Clock.offset(now, Duration.ofMinutes(2));
-    assertThat(repository.planExpiry(Histories.LINEAGE, none, later.instant()).objects())
+    assertThat(
+            new ExpiryPlanner(repository.log(Histories.LINEAGE))
+                .plan(none, later.instant())
+                .objects())
         .isPositive();
-    repository.expire(Histories.LINEAGE, none, later);
-    assertThat(repository.marks(Histories.LINEAGE)).isEmpty();
+    Expiry.run(repository, Histories.LINEAGE, none, later);
+    assertThat(new Marks(repository.log(Histories.LINEAGE)).list()).isEmpty();
     assertThatThrownBy(() -> rows(Histories.source(store).at(marked)))
         .isInstanceOf(LodestoneException.class);
   }
@@ -196,7 +214,7 @@ final class ExpiryTest {
     long marked = describe().ranges().get(0).firstRevision();
     FaultyStore interrupted = new FaultyStore(store).runBefore(1, () -> mark(marked));
     Clock now = Clock.fixed(life.now(), ZoneOffset.UTC);
-    ExpiryReport report = Repository.open(interrupted).expire(Histories.LINEAGE, nothing, now);
+    ExpiryReport report = Expiry.run(Repository.open(interrupted), Histories.LINEAGE, nothing, now);
     assertThat(report.objects()).isPositive();
     assertThat(rows(Histories.source(store).at(marked)))
         .isEqualTo(rows(Histories.source(whole).at(marked)));
@@ -204,7 +222,7 @@ final class ExpiryTest {
 
   private void mark(long revision) {
     try {
-      Repository.open(store).mark(Histories.LINEAGE, revision, Clock.systemUTC());
+      new Marks(Repository.open(store).log(Histories.LINEAGE)).add(revision, Clock.systemUTC());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -217,9 +235,10 @@ final class ExpiryTest {
     Repository repository = Repository.open(store);
     ExpiryPlan plan = plan(store, new RetentionPolicy(Duration.ZERO, List.of()), life.now());
     long marked = describe().ranges().get(0).firstRevision();
-    repository.mark(Histories.LINEAGE, marked, Clock.systemUTC());
+    new Marks(repository.log(Histories.LINEAGE)).add(marked, Clock.systemUTC());
     long before = objects(store);
-    assertThatThrownBy(() -> repository.expire(plan)).hasMessageContaining("has changed since");
+    assertThatThrownBy(() -> Expiry.run(repository, plan))
+        .hasMessageContaining("has changed since");
     assertThat(objects(store)).isEqualTo(before);
     assertThat(rows(Histories.source(store).at(marked)))
         .isEqualTo(rows(Histories.source(whole).at(marked)));
@@ -269,12 +288,12 @@ final class ExpiryTest {
   }
 
   private static void compact(ObjectStore store) throws IOException, InterruptedException {
-    Repository.open(store).compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
+    LogCompactor.compact(Repository.open(store), Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
   }
 
   private static void expireOnce(ObjectStore store, Instant now) throws IOException {
     Repository repository = Repository.open(store);
-    repository.expire(repository.planExpiry(Histories.LINEAGE, SHORT, now));
+    Expiry.run(repository, new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(SHORT, now));
   }
 
   /** Every promise is kept, also once both have finished their work. */
@@ -329,7 +348,7 @@ final class ExpiryTest {
     ExpiryPlan plan = plan(store, POLICY, life.now());
     long last = plan.stale().get(plan.stale().size() - 1).lastSeq();
     LockedStore locked = new LockedStore(store, last);
-    ExpiryReport report = Repository.open(locked).expire(plan);
+    ExpiryReport report = Expiry.run(Repository.open(locked), plan);
     assertThat(report.refused()).hasSize(1);
     assertThat(report.refused().get(0).message()).contains("AccessDenied");
     assertThat(report.objects()).isEqualTo(plan.objects() - 1);
@@ -366,7 +385,7 @@ final class ExpiryTest {
   private boolean diesBefore(int change, RetentionPolicy policy, Instant now) throws Exception {
     ExpiryPlan plan = plan(store, policy, now);
     try {
-      Repository.open(new FaultyStore(store).dieBefore(change)).expire(plan);
+      Expiry.run(Repository.open(new FaultyStore(store).dieBefore(change)), plan);
       return false;
     } catch (Died e) {
       return true;
@@ -374,11 +393,11 @@ final class ExpiryTest {
   }
 
   static ExpiryPlan plan(ObjectStore store, RetentionPolicy policy, Instant now) throws Exception {
-    return Repository.open(store).planExpiry(Histories.LINEAGE, policy, now);
+    return new ExpiryPlanner(Repository.open(store).log(Histories.LINEAGE)).plan(policy, now);
   }
 
   static void expire(ObjectStore store, RetentionPolicy policy, Instant now) throws Exception {
-    assertThat(Repository.open(store).expire(plan(store, policy, now)).refused()).isEmpty();
+    assertThat(Expiry.run(Repository.open(store), plan(store, policy, now)).refused()).isEmpty();
   }
 
   /** Holds every promised point against the repository that nothing was taken from. */
@@ -393,8 +412,7 @@ final class ExpiryTest {
   static void checkPromises(
       ObjectStore kept, ObjectStore whole, RetentionPolicy policy, Instant now) throws Exception {
     Instant end =
-        Repository.open(whole)
-            .lastPosition(Histories.LINEAGE)
+        ResumePosition.last(Repository.open(whole).log(Histories.LINEAGE))
             .orElseThrow()
             .end()
             .orElseThrow()
@@ -424,7 +442,8 @@ final class ExpiryTest {
   /** From when on every point is promised. */
   private static Instant allFrom(ObjectStore whole, RetentionPolicy policy, Instant end)
       throws Exception {
-    List<BaseDescription> bases = Repository.open(whole).describe().lineages().get(0).bases();
+    List<BaseDescription> bases =
+        RepositoryDescriber.describe(Repository.open(whole)).lineages().get(0).bases();
     Instant any = end.minus(policy.anyPoint());
     if (policy.bases() == 0) {
       return any;
@@ -474,14 +493,14 @@ final class ExpiryTest {
   }
 
   private static List<VerifyReport.Problem> verify(ObjectStore store) throws Exception {
-    return Repository.open(store).verify(Progress.NONE).problems();
+    return RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems();
   }
 
   private RepositoryDescription.LineageDescription describe() throws Exception {
-    return Repository.open(store).describe().lineages().get(0);
+    return RepositoryDescriber.describe(Repository.open(store)).lineages().get(0);
   }
 
   private long objects(ObjectStore of) throws Exception {
-    return Repository.open(of).describe().lineages().get(0).objects();
+    return RepositoryDescriber.describe(Repository.open(of)).lineages().get(0).objects();
   }
 }

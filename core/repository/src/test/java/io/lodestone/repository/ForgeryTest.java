@@ -19,8 +19,13 @@ import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.maintenance.SynthesizeBase;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
@@ -175,15 +180,15 @@ final class ForgeryTest {
       truth.backUp(store, KEYS, 60, 75); // after a gap, if the cluster has compacted
       Repository repository = Repository.open(store, KEYS);
       if (seed % 4 < 2) {
-        repository.compact(LINEAGE, levels(60), Histories.SMALL_PARTS);
+        LogCompactor.compact(repository, LINEAGE, levels(60), Histories.SMALL_PARTS);
       }
       truth.backUp(store, KEYS, 75, 81);
       truth.continueBackup(store, KEYS, 0, NEWEST);
-      repository.source(LINEAGE).notes().append(MemberList.SERIES, MEMBERS);
-      repository.mark(LINEAGE, 65, Clock.systemUTC());
-      repository.recordOrigin(LINEAGE, "host");
-      repository.recordRestore(LINEAGE, 65, Clock.systemUTC());
-      VerifyReport unused = repository.verify(VerifyReport.Progress.NONE);
+      new RepositorySource(repository, LINEAGE).notes().append(MemberList.SERIES, MEMBERS);
+      new Marks(repository.log(LINEAGE)).add(65, Clock.systemUTC());
+      OriginFinder.record(repository, LINEAGE, "host");
+      new Successions(repository).recordRestore(LINEAGE, 65, Clock.systemUTC());
+      VerifyReport unused = RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE);
       log = new EntryLog(store, KEYS, LINEAGE.toString());
     }
 
@@ -364,8 +369,8 @@ final class ForgeryTest {
     void read(Reader reader) throws Exception {
       ObjectStore own = Histories.copyOf(store);
       Repository repository = open(own);
-      BackupContents contents = repository.contents(LINEAGE, folder);
-      RepositorySource source = repository.source(LINEAGE);
+      BackupContents contents = new BackupContents(repository, LINEAGE, folder);
+      RepositorySource source = new RepositorySource(repository, LINEAGE);
       long revision = backup.anyRevision();
       switch (reader) {
         case RESTORE -> restoreNewest(source);
@@ -386,30 +391,32 @@ final class ForgeryTest {
                 (version, row) -> assertThat(truth.rows()).contains(row));
           }
         }
-        case FOLLOW -> follow(repository.feed(LINEAGE), revision);
+        case FOLLOW -> follow(new LogFeed(repository, LINEAGE), revision);
         case MEMBERS ->
             assertThat(source.notes().newest(MemberList.SERIES, MemberList.class, 1))
                 .isSubsetOf(MEMBERS);
         case COPY -> {
           Repository copy = Repository.openOrCreate(new MemoryObjectStore(), keys);
-          repository.copyTo(
+          LineageCopier.copy(
+              repository,
               copy,
               LINEAGE,
               new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
-          restoreBoth(copy.warningTo(warnings::add).source(LINEAGE), revision);
+          restoreBoth(new RepositorySource(copy.warningTo(warnings::add), LINEAGE), revision);
         }
         case COMPACT -> {
-          repository.compact(LINEAGE, levels(60), Histories.SMALL_PARTS);
+          LogCompactor.compact(repository, LINEAGE, levels(60), Histories.SMALL_PARTS);
           restoreBoth(source, revision);
         }
         case SYNTHESIZE -> {
           boolean unused =
-              repository.synthesizeBase(LINEAGE, Histories.HOLDER, Histories.SMALL_PARTS, folder);
+              SynthesizeBase.build(
+                  repository, LINEAGE, Histories.HOLDER, Histories.SMALL_PARTS, folder);
           restoreBoth(source, revision);
         }
         case CONTINUE -> {
           Lineage written = truth.continueBackup(own, keys, 95, TrueHistory.LAST_REVISION);
-          restoreNewest(repository.source(written));
+          restoreNewest(new RepositorySource(repository, written));
           restoreBoth(source, revision);
         }
       }

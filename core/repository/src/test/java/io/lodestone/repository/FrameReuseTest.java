@@ -42,14 +42,19 @@ final class FrameReuseTest {
     ObjectStore store = new MemoryObjectStore();
     Repository repository = Repository.openOrCreate(store, cipher);
     try (RepositoryWriter writer =
-        repository.openWriter(
-            Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, SETTINGS)) {
+        Writers.open(
+            repository,
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            SETTINGS)) {
       Histories.feed(writer, items, 20);
     }
 
     List<StreamItem> read =
         Histories.read(
-            repository.source(Histories.LINEAGE).openAtBase(Reason.INITIAL), StreamOrder.atBase());
+            new RepositorySource(repository, Histories.LINEAGE).openAtBase(Reason.INITIAL),
+            StreamOrder.atBase());
 
     assertThat(read).isEqualTo(items);
   }

@@ -11,6 +11,9 @@ import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.file.FileObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
@@ -47,9 +50,12 @@ final class FullRepositoryTest {
   private static void write(ObjectStore store, boolean withParts) throws Exception {
     WriterSettings settings = withParts ? Histories.SMALL_PARTS : WriterSettings.DEFAULT;
     try (RepositoryWriter writer =
-        Repository.openOrCreate(store)
-            .openWriter(
-                Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, settings)) {
+        Writers.open(
+            Repository.openOrCreate(store),
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            settings)) {
       for (long revision = 1; revision <= 30; revision++) {
         Instant at = START.plus(Duration.ofHours(revision));
         if (revision % 10 == 1) {
@@ -75,9 +81,10 @@ final class FullRepositoryTest {
 
   private static void assertExpires(ObjectStore store) throws Exception {
     Repository repository = Repository.open(store);
-    assertThat(repository.expire(Histories.LINEAGE, KEEP, END).refused()).isEmpty();
-    assertThat(repository.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
-    assertThat(repository.restorable(Histories.LINEAGE))
+    assertThat(Expiry.run(repository, Histories.LINEAGE, KEEP, END).refused()).isEmpty();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).problems())
+        .isEmpty();
+    assertThat(RepositoryDescriber.restorable(repository, Histories.LINEAGE))
         .extracting(range -> List.of(range.firstRevision(), range.lastRevision()))
         .containsExactly(List.of(21L, 30L));
   }
@@ -165,13 +172,16 @@ final class FullRepositoryTest {
   }
 
   private static void expireRefused(ObjectStore store, String code) throws IOException {
-    Repository.open(
+    Expiry.run(
+        Repository.open(
             new ForwardingStore(store) {
               @Override
               public boolean create(String name, ByteString bytes) throws IOException {
                 throw new IOException("the server answered " + code);
               }
-            })
-        .expire(Histories.LINEAGE, KEEP, END);
+            }),
+        Histories.LINEAGE,
+        KEEP,
+        END);
   }
 }

@@ -7,6 +7,7 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.testkit.GarageServer;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class GarageRepositoryTest {
         () -> backUp(repository, "two", items, fenced));
     assertThat(fenced).hasPositiveValue();
     assertThat(Histories.read(store)).isEqualTo(items);
-    assertThat(repository.verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(repository, Progress.NONE).problems()).isEmpty();
   }
 
   /** Takes the log by force, and does so again up to twice if it loses it. */
@@ -67,8 +68,12 @@ final class GarageRepositoryTest {
     WriterIdentity holder = new WriterIdentity(agent, "host", 1);
     for (int attempt = 0; attempt < 3; attempt++) {
       try (RepositoryWriter writer =
-          repository.openWriter(
-              Histories.CLUSTER, holder, TakeoverTimeout.FORCED, Histories.SMALL_PARTS)) {
+          Writers.open(
+              repository,
+              Histories.CLUSTER,
+              holder,
+              TakeoverTimeout.FORCED,
+              Histories.SMALL_PARTS)) {
         Histories.feed(writer, Histories.behind(writer.resumeFrom(), items), 1);
         return;
       } catch (FencedException e) {

@@ -50,8 +50,8 @@ final class Histories {
   }
 
   static RepositoryWriter writer(ObjectStore store) throws IOException {
-    return Repository.openOrCreate(store)
-        .openWriter(CLUSTER, HOLDER, TakeoverTimeout.WHEN_SILENT, SMALL_PARTS);
+    return Writers.open(
+        Repository.openOrCreate(store), CLUSTER, HOLDER, TakeoverTimeout.WHEN_SILENT, SMALL_PARTS);
   }
 
   /** Feeds the items, with a commit after every so many Completes, and at the end. */
@@ -90,12 +90,12 @@ final class Histories {
 
   /** The number of the newest entry. */
   static long lastSeq(ObjectStore store) throws IOException {
-    return Repository.open(store).lastPosition(LINEAGE).orElseThrow().seq();
+    return ResumePosition.last(Repository.open(store).log(LINEAGE)).orElseThrow().seq();
   }
 
   static RepositorySource source(ObjectStore store) throws IOException {
     Repository repository = Repository.open(store);
-    return repository.source(repository.newest(CLUSTER).orElseThrow());
+    return new RepositorySource(repository, repository.newest(CLUSTER).orElseThrow());
   }
 
   static List<StreamItem> read(RevisionStream stream, StreamOrder order)

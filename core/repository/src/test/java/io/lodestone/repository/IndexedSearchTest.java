@@ -20,6 +20,8 @@ import io.lodestone.repository.objects.CountingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -73,11 +75,13 @@ final class IndexedSearchTest {
     ObjectStore store = history.store(cipher, SETTINGS);
     assertThat(indexes(store)).filteredOn(name -> name.contains("keys-log")).hasSize(4);
     checkAnswers(history, Repository.open(store, cipher), new Random(seed), 20);
-    assertThat(Repository.open(store, cipher).verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(Repository.open(store, cipher), Progress.NONE).problems())
+        .isEmpty();
 
-    Repository.open(store, cipher).compact(Histories.LINEAGE, LEVELS, SETTINGS);
+    LogCompactor.compact(Repository.open(store, cipher), Histories.LINEAGE, LEVELS, SETTINGS);
     checkAnswers(history, Repository.open(store, cipher), new Random(-seed), 20);
-    assertThat(Repository.open(store, cipher).verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(Repository.open(store, cipher), Progress.NONE).problems())
+        .isEmpty();
   }
 
   /** Each has a history of 300 keys in parts of 1,500 bytes, and the keyset if it is encrypted. */
@@ -99,7 +103,8 @@ final class IndexedSearchTest {
     }
     SearchedHistory history = new SearchedHistory(9, 300, 660, 10);
     checkAnswers(history, Repository.open(store, cipher), new Random(9), 20);
-    assertThat(Repository.open(store, cipher).verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(Repository.open(store, cipher), Progress.NONE).problems())
+        .isEmpty();
 
     CountingStore counted = new CountingStore(store);
     assertThat(contents(counted, cipher).get(SearchedHistory.key(301), history.baseRevision()))
@@ -114,7 +119,7 @@ final class IndexedSearchTest {
       Repository repository, KeyRange range, long at) throws Exception {
     Map<ByteString, RevisionRecord> state = new HashMap<>();
     try (RevisionStream stream =
-        repository.source(Histories.LINEAGE).at(at).openKeys(List.of(range))) {
+        new RepositorySource(repository, Histories.LINEAGE).at(at).openKeys(List.of(range))) {
       for (StreamItem item = stream.next(); !(item instanceof End); item = stream.next()) {
         if (item instanceof RevisionRecord row) {
           state.put(row.key(), row);
@@ -128,7 +133,7 @@ final class IndexedSearchTest {
   }
 
   private static Instant timeOf(Repository repository, long revision) throws Exception {
-    RecoveryPointIndex index = repository.source(Histories.LINEAGE).recoveryPoints();
+    RecoveryPointIndex index = new RepositorySource(repository, Histories.LINEAGE).recoveryPoints();
     return revision == index.newestRevision()
         ? index.newest().orElseThrow().end().at()
         : index.timeOf(revision).orElseThrow();
@@ -136,7 +141,7 @@ final class IndexedSearchTest {
 
   private void checkAnswers(
       SearchedHistory history, Repository repository, Random random, int rounds) throws Exception {
-    BackupContents contents = repository.contents(Histories.LINEAGE, folder);
+    BackupContents contents = new BackupContents(repository, Histories.LINEAGE, folder);
     for (int round = 0; round < rounds; round++) {
       long at = random.nextLong(2, history.lastRevision() + 1);
       int number = List.of(random.nextInt(history.keys()), 1, 73, 84).get(round % 4);
@@ -221,7 +226,7 @@ final class IndexedSearchTest {
   void reportsTheSameTimesAsWithoutIndexes(boolean merged) throws Exception {
     ObjectStore store = HISTORY.store(ContentCipher.NONE, SETTINGS);
     if (merged) {
-      Repository.open(store).compact(Histories.LINEAGE, LEVELS, SETTINGS);
+      LogCompactor.compact(Repository.open(store), Histories.LINEAGE, LEVELS, SETTINGS);
     }
     ObjectStore bare = Histories.copyOf(store);
     for (String name : indexes(bare)) {
@@ -294,7 +299,7 @@ final class IndexedSearchTest {
     for (String name : names) {
       store.overwrite(name, withoutKeys(store, name, KEYSET));
     }
-    assertThat(Repository.open(store, KEYSET).verify(Progress.NONE).problems())
+    assertThat(RepositoryVerifier.verify(Repository.open(store, KEYSET), Progress.NONE).problems())
         .extracting(VerifyReport.Problem::object)
         .containsAll(names);
   }
@@ -360,6 +365,6 @@ final class IndexedSearchTest {
   }
 
   private BackupContents contents(ObjectStore store, ContentCipher cipher) throws Exception {
-    return Repository.open(store, cipher).contents(Histories.LINEAGE, folder);
+    return new BackupContents(Repository.open(store, cipher), Histories.LINEAGE, folder);
   }
 }

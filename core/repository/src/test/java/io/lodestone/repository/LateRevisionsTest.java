@@ -3,6 +3,8 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.maintenance.AcceptFindings;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -37,7 +39,7 @@ final class LateRevisionsTest {
   private Lineage backUp(SimulatedCluster cluster, int writes) throws Exception {
     Lineage lineage =
         cluster.backUp(store, List.of(cluster.base(Reason.INITIAL, -1), cluster.write(writes)));
-    assertThat(repository.recordOrigin(lineage, "host")).isTrue();
+    assertThat(OriginFinder.record(repository, lineage, "host")).isTrue();
     return lineage;
   }
 
@@ -48,8 +50,7 @@ final class LateRevisionsTest {
 
   private void recordRecovery(long revision, long knownRevision) throws Exception {
     original.moveClock(Duration.ofMinutes(1));
-    repository
-        .successions()
+    new Successions(repository)
         .record(
             new Successions.NewCluster(
                 Succession.Cause.RECOVERY,
@@ -78,22 +79,23 @@ final class LateRevisionsTest {
     List<StreamItem> journal = original.write(5);
     List<StreamItem> rest = original.write(2);
     Lineage recovered = recover(backedUp, knownAtRestore ? original.revision() : 0);
-    assertThat(late(repository.audit(recovered, CLOCK).run())).isEmpty();
+    assertThat(late(new BackupAudit(repository, recovered, CLOCK).run())).isEmpty();
 
     upload(journal);
-    BackupAudit agent = repository.audit(recovered, CLOCK);
+    BackupAudit agent = new BackupAudit(repository, recovered, CLOCK);
     assertThat(late(agent.runAndRecord("host", false)))
         .singleElement()
         .asString()
         .contains("5 later revisions of lineage " + first);
-    assertThat(late(repository.verdict(recovered))).hasSize(1);
+    assertThat(late(BackupVerdict.read(repository, recovered))).hasSize(1);
 
-    repository.accept(recovered);
+    AcceptFindings.accept(repository, recovered);
     assertThat(late(agent.runAndRecord("host", false))).isEmpty();
-    assertThat(late(repository.audit(recovered, CLOCK).runAndRecord("host", false))).isEmpty();
+    assertThat(late(new BackupAudit(repository, recovered, CLOCK).runAndRecord("host", false)))
+        .isEmpty();
 
     upload(rest);
-    assertThat(late(repository.audit(recovered, CLOCK).run())).hasSize(1);
+    assertThat(late(new BackupAudit(repository, recovered, CLOCK).run())).hasSize(1);
   }
 
   @Test
@@ -104,7 +106,7 @@ final class LateRevisionsTest {
 
     Lineage recovered = recover(backedUp, 0);
 
-    assertThat(late(repository.audit(recovered, CLOCK).run()))
+    assertThat(late(new BackupAudit(repository, recovered, CLOCK).run()))
         .singleElement()
         .asString()
         .contains("5 later revisions");
@@ -120,7 +122,10 @@ final class LateRevisionsTest {
    {"lineage": "%s", "restored": 21, "last": 24, "accepted": false}
    """
                 .formatted(first)));
-    assertThat(late(repository.verdict(recovered))).singleElement().asString().contains("3 later");
+    assertThat(late(BackupVerdict.read(repository, recovered)))
+        .singleElement()
+        .asString()
+        .contains("3 later");
   }
 
   @Test
@@ -128,13 +133,13 @@ final class LateRevisionsTest {
     List<StreamItem> journal = original.write(5);
     Lineage recovered = recover(10, 0);
     upload(journal);
-    assertThat(late(repository.audit(recovered, CLOCK).run())).isEmpty();
+    assertThat(late(new BackupAudit(repository, recovered, CLOCK).run())).isEmpty();
   }
 
   @Test
   void ignoresOriginalThatRunsBesideItsCopy() throws Exception {
     Lineage copy = recover(backedUp, 0);
     upload(original.write(5));
-    assertThat(late(repository.audit(copy, CLOCK).run())).isEmpty();
+    assertThat(late(new BackupAudit(repository, copy, CLOCK).run())).isEmpty();
   }
 }

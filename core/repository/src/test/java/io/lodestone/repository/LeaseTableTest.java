@@ -11,6 +11,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
@@ -38,12 +39,12 @@ final class LeaseTableTest {
 
   private RepositoryWriter writerAfterBase() throws Exception {
     RepositoryWriter writer =
-        Repository.openOrCreate(store)
-            .openWriter(
-                Histories.CLUSTER,
-                Histories.HOLDER,
-                TakeoverTimeout.WHEN_SILENT,
-                WriterSettings.DEFAULT);
+        Writers.open(
+            Repository.openOrCreate(store),
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            WriterSettings.DEFAULT);
     Histories.feed(writer, base, 1);
     return writer;
   }
@@ -61,7 +62,8 @@ final class LeaseTableTest {
   }
 
   private Map<LeaseId, LeaseState> leasesAtEnd() throws IOException {
-    ResumePosition position = Repository.open(store).lastPosition(Histories.LINEAGE).orElseThrow();
+    ResumePosition position =
+        ResumePosition.last(Repository.open(store).log(Histories.LINEAGE)).orElseThrow();
     return position.end().orElseThrow().leases();
   }
 
@@ -91,7 +93,7 @@ final class LeaseTableTest {
     assertThat(leasesAtEnd().equals(live)).isTrue();
 
     CompactionLevels levels = new CompactionLevels(List.of(Duration.ofSeconds(30)), 1L << 30);
-    Repository.open(store).compact(Histories.LINEAGE, levels, WriterSettings.DEFAULT);
+    LogCompactor.compact(Repository.open(store), Histories.LINEAGE, levels, WriterSettings.DEFAULT);
     assertThat(leasesAtEnd().equals(live)).isTrue();
   }
 

@@ -6,8 +6,13 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.FaultyStore.Died;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.maintenance.SynthesizeBase;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,9 +96,12 @@ final class LifeTest {
   }
 
   private RepositoryWriter writer() throws IOException {
-    return Repository.openOrCreate(stormy(store))
-        .openWriter(
-            Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.FORCED, Histories.SMALL_PARTS);
+    return Writers.open(
+        Repository.openOrCreate(stormy(store)),
+        Histories.CLUSTER,
+        Histories.HOLDER,
+        TakeoverTimeout.FORCED,
+        Histories.SMALL_PARTS);
   }
 
   private ObjectStore stormy(ObjectStore calm) {
@@ -140,20 +148,27 @@ final class LifeTest {
 
   private static void compact(ObjectStore where) throws IOException, InterruptedException {
     CompactionReport unused =
-        Repository.open(where).compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
+        LogCompactor.compact(
+            Repository.open(where), Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS);
   }
 
   private static void expire(ObjectStore where, RetentionPolicy policy, LongHistory life)
       throws IOException {
     Repository repository = Repository.open(where);
     ExpiryReport unused =
-        repository.expire(repository.planExpiry(Histories.LINEAGE, policy, life.now()));
+        Expiry.run(
+            repository,
+            new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(policy, life.now()));
   }
 
   private void synthesize() throws IOException, InterruptedException {
     boolean unused =
-        Repository.open(stormy(store))
-            .synthesizeBase(Histories.LINEAGE, Histories.HOLDER, Histories.SMALL_PARTS, directory);
+        SynthesizeBase.build(
+            Repository.open(stormy(store)),
+            Histories.LINEAGE,
+            Histories.HOLDER,
+            Histories.SMALL_PARTS,
+            directory);
   }
 
   private static void copy(ObjectStore from, ObjectStore to)
@@ -161,7 +176,8 @@ final class LifeTest {
     RepositoryCopySettings settings =
         new RepositoryCopySettings(COPIER, 2, Histories.SMALL_PARTS, bytes -> {});
     RepositoryCopyReport unused =
-        Repository.open(from).copyTo(Repository.openOrCreate(to), Histories.LINEAGE, settings);
+        LineageCopier.copy(
+            Repository.open(from), Repository.openOrCreate(to), Histories.LINEAGE, settings);
   }
 
   /** A calm day: everything is finished, and nothing is left over. */
@@ -173,7 +189,7 @@ final class LifeTest {
     expire(copy, LONGER, life);
     ExpiryTest.checkPromises(store, whole, POLICY, life.now());
     for (ObjectStore each : List.of(store, copy)) {
-      VerifyReport report = Repository.open(each).verify(Progress.NONE);
+      VerifyReport report = RepositoryVerifier.verify(Repository.open(each), Progress.NONE);
       assertThat(report.problems()).as("seed %d", seed).isEmpty();
       assertThat(ExpiryTest.state(each, life.now()))
           .as("seed %d", seed)

@@ -10,6 +10,11 @@ import io.lodestone.api.Revision;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.divergence.Divergence;
+import io.lodestone.repository.lineage.LineageDrop;
+import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.maintenance.AcceptFindings;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.revisions.RevisionRecord;
@@ -49,7 +54,7 @@ final class LineageResolverTest {
   @BeforeEach
   void backUpTheOriginal() throws Exception {
     repository = Repository.openOrCreate(store).warningTo(warnings::add);
-    resolver = repository.resolver(CLOCK);
+    resolver = new LineageResolver(repository, CLOCK);
     first = backUp(original, Reason.INITIAL, 20, "old");
   }
 
@@ -58,8 +63,8 @@ final class LineageResolverTest {
       throws Exception {
     Lineage lineage =
         cluster.backUp(store, List.of(cluster.base(reason, -1), cluster.write(writes)));
-    assertThat(repository.recordOrigin(lineage, source)).isTrue();
-    BackupVerdict unused = repository.audit(lineage, CLOCK).runAndRecord(source, false);
+    assertThat(OriginFinder.record(repository, lineage, source)).isTrue();
+    BackupVerdict unused = new BackupAudit(repository, lineage, CLOCK).runAndRecord(source, false);
     return lineage;
   }
 
@@ -94,7 +99,7 @@ final class LineageResolverTest {
                 .lineage())
         .isEqualTo(second);
     assertThat(resolver.current()).isEqualTo(second);
-    assertThat(repository.verdict(second).problem().orElseThrow().kind())
+    assertThat(BackupVerdict.read(repository, second).problem().orElseThrow().kind())
         .isEqualTo(BackupVerdict.Kind.DATA_LOST);
   }
 
@@ -158,13 +163,13 @@ final class LineageResolverTest {
     Lineage second = backUp(empty(1), Reason.DIVERGED, 2, "old");
     Repository other = Repository.open(Histories.copyOf(store));
 
-    repository.accept(second);
-    assertThat(other.drop(first, CLOCK)).isPositive();
+    AcceptFindings.accept(repository, second);
+    assertThat(LineageDrop.drop(other.log(first), CLOCK.instant())).isPositive();
 
     for (Repository settled : List.of(repository, other)) {
-      assertThat(settled.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).lineage())
+      assertThat(new LineageResolver(settled, CLOCK).toRestore(RecoveryTarget.NEWEST).lineage())
           .isEqualTo(second);
-      assertThat(settled.verdict(second).findings()).isEmpty();
+      assertThat(BackupVerdict.read(settled, second).findings()).isEmpty();
     }
     assertThat(other.lineages()).containsExactly(second);
   }
@@ -172,13 +177,14 @@ final class LineageResolverTest {
   @Test
   void aDrillThatEndsAfterTheDropDoesNotReopenTheLoss() throws Exception {
     Lineage second = backUp(empty(1), Reason.DIVERGED, 2, "old");
-    assertThat(repository.drop(first, CLOCK)).isPositive();
+    assertThat(LineageDrop.drop(repository.log(first), CLOCK.instant())).isPositive();
 
-    repository.recordFailedDrill(first, 5, "an object is missing", CLOCK);
+    new DrillProofs(repository.log(first))
+        .recordFailure(5, "an object is missing", CLOCK, repository.warnings());
 
-    assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).lineage())
+    assertThat(new LineageResolver(repository, CLOCK).toRestore(RecoveryTarget.NEWEST).lineage())
         .isEqualTo(second);
-    assertThat(repository.verdict(second).findings()).isEmpty();
+    assertThat(BackupVerdict.read(repository, second).findings()).isEmpty();
   }
 
   @Test
@@ -193,18 +199,21 @@ final class LineageResolverTest {
       }
     }
 
-    assertThat(repository.verdict(second).has(BackupVerdict.Kind.DATA_LOST)).isTrue();
+    assertThat(BackupVerdict.read(repository, second).has(BackupVerdict.Kind.DATA_LOST)).isTrue();
     assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
         .isInstanceOf(LineageChoiceException.class);
   }
 
   @Test
   void aLineageWithAMarkOrAWriterIsNotDropped() throws Exception {
-    Mark unused = repository.mark(first, 5, CLOCK);
-    assertThatThrownBy(() -> repository.drop(first, CLOCK)).hasMessageContaining("marked");
+    Mark unused = new Marks(repository.log(first)).add(5, CLOCK);
+    assertThatThrownBy(() -> LineageDrop.drop(repository.log(first), CLOCK.instant()))
+        .hasMessageContaining("marked");
     try (RepositoryWriter writer =
-        repository.openWriter(1, Histories.HOLDER, TakeoverTimeout.FORCED, Histories.SMALL_PARTS)) {
-      assertThatThrownBy(() -> repository.drop(writer.lineage(), Clock.systemUTC()))
+        Writers.open(
+            repository, 1, Histories.HOLDER, TakeoverTimeout.FORCED, Histories.SMALL_PARTS)) {
+      assertThatThrownBy(
+              () -> LineageDrop.drop(repository.log(writer.lineage()), Clock.systemUTC().instant()))
           .hasMessageContaining("is being written");
     }
   }
@@ -214,7 +223,7 @@ final class LineageResolverTest {
   void aRestoredClusterIsTheSuccessorOfItsSource(long id, long revision) throws Exception {
     SimulatedCluster empty = empty(1);
     backUp(empty, Reason.DIVERGED, 2, "old");
-    repository.recordRestore(first, revision, CLOCK);
+    new Successions(repository).recordRestore(first, revision, CLOCK);
     SimulatedCluster restored = original.restored(id, revision);
     restored.write(9);
 
@@ -222,13 +231,13 @@ final class LineageResolverTest {
 
     assertThat(restored(RecoveryTarget.NEWEST)).isEqualTo(third);
     assertThat(restored(RecoveryTarget.of(original.now()))).isEqualTo(first);
-    assertThat(repository.verdict(third).findings()).isEmpty();
+    assertThat(BackupVerdict.read(repository, third).findings()).isEmpty();
     assertThat(warnings).isEmpty();
   }
 
   @Test
   void aClusterThatWentBackByOtherMeansHasLostData() throws Exception {
-    repository.recordRestore(first, 5, CLOCK);
+    new Successions(repository).recordRestore(first, 5, CLOCK);
     backUp(original.restored(1, 10), Reason.DIVERGED, 3, "old");
 
     assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
@@ -241,7 +250,7 @@ final class LineageResolverTest {
     original.backUp(store, List.of(List.of(new Complete(21, original.now().plusSeconds(600)))));
     assertThatThrownBy(resolver::current).hasMessageContaining("several clusters");
 
-    BackupVerdict ofSource = repository.audit(first, CLOCK).runAndRecord("old", true);
+    BackupVerdict ofSource = new BackupAudit(repository, first, CLOCK).runAndRecord("old", true);
 
     assertThat(ofSource.problem().orElseThrow().kind()).isEqualTo(BackupVerdict.Kind.SOURCE_FENCED);
     assertThat(restored(RecoveryTarget.NEWEST)).isEqualTo(moved);
@@ -325,8 +334,8 @@ final class LineageResolverTest {
   }
 
   private void recordOwner(Lineage lineage, String name) throws IOException {
-    repository
-        .ownership(
+    new Ownership(
+            repository,
             ConfiguredCluster.here(Optional.of(name), List.of(name + ":2379")),
             request -> RangeResponse.getDefaultInstance())
         .record(lineage);
@@ -334,8 +343,7 @@ final class LineageResolverTest {
 
   @Test
   void restoresDataOfDivergedMemberOnlyByName() throws Exception {
-    repository
-        .memberChecks(first)
+    new MemberChecks(repository.log(first))
         .update(known -> known.diverged(List.of(), Divergence.Stage.NEEDS_BASE, CLOCK.instant()));
 
     assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))

@@ -13,6 +13,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.TaggedObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.storage.LockRenewal;
 import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.time.Clock;
@@ -95,8 +96,8 @@ final class LockRenewalTest {
     String later = addFileSet("a", history.now());
     String otherHost = addFileSet("b", Instant.EPOCH);
 
-    repository.renewLocks(LINEAGE);
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written)
         .containsOnlyOnce(atBase, later, otherHost, RepositoryRoot.NAME)
@@ -109,7 +110,7 @@ final class LockRenewalTest {
     String atSecondBase = addFileSet("a", history.now().minusSeconds(1));
     addBase();
 
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written).contains(atFirstBase, atSecondBase);
   }
@@ -119,13 +120,13 @@ final class LockRenewalTest {
     beforeReplace =
         name -> {
           if (name.equals(RepositoryRoot.NAME)) {
-            Repository.open(plain).upgradeFormat();
+            Repository.open(plain).root().announceNotices();
           }
         };
 
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
-    assertThat(Repository.open(plain).isUpgraded()).isTrue();
+    assertThat(Repository.open(plain).root().requiresNotices()).isTrue();
     assertThat(findings()).isEmpty();
   }
 
@@ -134,7 +135,7 @@ final class LockRenewalTest {
     ignoresCondition = true;
     String set = addFileSet("a", Instant.EPOCH);
 
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written).contains(set).doesNotContain(RepositoryRoot.NAME);
   }
@@ -142,17 +143,17 @@ final class LockRenewalTest {
   @Test
   void warnsUntilServerHonoursCondition() throws Exception {
     ignoresCondition = true;
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
     written.clear();
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written).isEmpty();
     assertThat(findings()).containsExactly(BackupVerdict.Kind.LOCK_RENEWAL_PARTIAL);
-    assertThat(repository.verdict(LINEAGE).problem()).isEmpty();
+    assertThat(BackupVerdict.read(repository, LINEAGE).problem()).isEmpty();
 
     ignoresCondition = false;
     addBase();
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(findings()).isEmpty();
   }
@@ -160,12 +161,12 @@ final class LockRenewalTest {
   @Test
   void stopsRenewingOnceBucketReportsNoLock() throws Exception {
     ignoresCondition = true;
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
     written.clear();
 
     lock = BucketProtection.State.OFF;
     addBase();
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written).isEmpty();
     assertThat(findings()).isEmpty();
@@ -178,7 +179,8 @@ final class LockRenewalTest {
           throw new UnreachableStoreException("503 SlowDown", "wait", null);
         };
 
-    assertThatThrownBy(() -> repository.renewLocks(LINEAGE)).hasMessageContaining("SlowDown");
+    assertThatThrownBy(() -> new LockRenewal(repository.log(LINEAGE)).run())
+        .hasMessageContaining("SlowDown");
 
     assertThat(findings()).containsExactly(BackupVerdict.Kind.LOCK_RENEWAL_OVERDUE);
   }
@@ -187,7 +189,7 @@ final class LockRenewalTest {
   void writesNothingToBucketWithoutLock() throws Exception {
     lock = BucketProtection.State.OFF;
 
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written).isEmpty();
     assertThat(findings()).isEmpty();
@@ -202,14 +204,16 @@ final class LockRenewalTest {
             throw new RefusedStoreException("cannot write " + name, "change the policy", null);
           }
         };
-    assertThatThrownBy(() -> repository.renewLocks(LINEAGE)).hasMessageContaining(denied);
-    assertThat(repository.verdict(LINEAGE).problem().orElseThrow().text()).contains(denied);
+    assertThatThrownBy(() -> new LockRenewal(repository.log(LINEAGE)).run())
+        .hasMessageContaining(denied);
+    assertThat(BackupVerdict.read(repository, LINEAGE).problem().orElseThrow().text())
+        .contains(denied);
     assertThat(written).contains(RepositoryRoot.NAME);
 
     beforeReplace = name -> {};
     String next = addFileSet("a", history.now().minusSeconds(1));
     addBase();
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written).contains(denied, next);
     assertThat(findings()).isEmpty();
@@ -217,11 +221,11 @@ final class LockRenewalTest {
 
   @Test
   void warnsIfWriterDiedBeforeRenewal() throws Exception {
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
     Clock atBase = Clock.fixed(history.now(), ZoneOffset.UTC);
     addBase();
 
-    assertThat(repository.audit(LINEAGE, atBase).run().findings()).isEmpty();
+    assertThat(new BackupAudit(repository, LINEAGE, atBase).run().findings()).isEmpty();
     assertThat(findings()).containsExactly(BackupVerdict.Kind.LOCK_RENEWAL_OVERDUE);
   }
 
@@ -231,11 +235,11 @@ final class LockRenewalTest {
     Histories.write(original, history.nextStretch(), 100);
     String set = addFileSet("a", Instant.EPOCH);
 
-    Repository.open(original)
-        .copyTo(
-            repository,
-            LINEAGE,
-            new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
+    LineageCopier.copy(
+        Repository.open(original),
+        repository,
+        LINEAGE,
+        new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
 
     assertThat(written).contains(set);
   }
@@ -253,7 +257,7 @@ final class LockRenewalTest {
       byte[] damaged = stored.toByteArray();
       damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
       plain.overwrite(NAMES.check("locks"), ByteString.copyFrom(damaged));
-      repository.renewLocks(LINEAGE);
+      new LockRenewal(repository.log(LINEAGE)).run();
       assertThat(findings()).isEmpty();
     }
   }
@@ -266,10 +270,10 @@ final class LockRenewalTest {
             "{\"mismatch\":{\"revision\":7,\"baseSeq\":2,\"stateAt\":\"1970-01-01T00:00:00Z\"}}"));
     addBase();
 
-    repository.renewLocks(LINEAGE);
+    new LockRenewal(repository.log(LINEAGE)).run();
 
     assertThat(written).contains(NAMES.check("source"));
-    assertThat(repository.sourceMismatches(LINEAGE).open())
+    assertThat(new SourceMismatches(repository.log(LINEAGE)).open())
         .contains(new SourceMismatches.Mismatch(7, 2, Instant.EPOCH));
   }
 
@@ -284,12 +288,7 @@ final class LockRenewalTest {
   }
 
   private List<BackupVerdict.Kind> findings() throws IOException {
-    return repository
-        .audit(LINEAGE, Clock.fixed(history.now(), ZoneOffset.UTC))
-        .run()
-        .findings()
-        .stream()
-        .map(BackupVerdict.Finding::kind)
-        .toList();
+    return new BackupAudit(repository, LINEAGE, Clock.fixed(history.now(), ZoneOffset.UTC))
+        .run().findings().stream().map(BackupVerdict.Finding::kind).toList();
   }
 }

@@ -17,6 +17,10 @@ import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.file.FileObjectStore;
 import io.lodestone.repository.retention.CompactionNotice;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -170,7 +174,7 @@ final class LogCompactionTest {
             now.uploads(),
             now.heartbeatEvery(),
             later);
-    Repository.open(store).compact(Histories.LINEAGE, HIGHER, settings);
+    LogCompactor.compact(Repository.open(store), Histories.LINEAGE, HIGHER, settings);
   }
 
   /** A compaction by a clock that is years behind: nothing that it has written is taken away. */
@@ -262,7 +266,7 @@ final class LogCompactionTest {
 
   private static void compactPlainly(ObjectStore store, CompactionLevels levels)
       throws IOException, InterruptedException {
-    Repository.open(store).compact(Histories.LINEAGE, levels, Histories.SMALL_PARTS);
+    LogCompactor.compact(Repository.open(store), Histories.LINEAGE, levels, Histories.SMALL_PARTS);
   }
 
   @ParameterizedTest
@@ -305,7 +309,9 @@ final class LogCompactionTest {
               () -> {
                 compactPlainly(store, HIGHER);
                 Repository repository = Repository.open(store);
-                repository.expire(repository.planExpiry(Histories.LINEAGE, newest, Instant.MAX));
+                Expiry.run(
+                    repository,
+                    new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(newest, Instant.MAX));
               }));
       assertThat(verify(verified).problems()).as("merged before look %d", look).isEmpty();
     }
@@ -330,7 +336,8 @@ final class LogCompactionTest {
     ObjectStore store = new MemoryObjectStore();
     Histories.write(store, items, 1);
     compact(store, LEVELS);
-    ResumePosition position = Repository.open(store).lastPosition(Histories.LINEAGE).orElseThrow();
+    ResumePosition position =
+        ResumePosition.last(Repository.open(store).log(Histories.LINEAGE)).orElseThrow();
     assertThat(position.end().orElseThrow().leases()).isEqualTo(history.leases());
   }
 
@@ -389,7 +396,8 @@ final class LogCompactionTest {
     checkSame(store);
     Repository repository = Repository.open(store);
     RetentionPolicy hour = RetentionPolicy.parse("any point for 1 h");
-    repository.expire(repository.planExpiry(Histories.LINEAGE, hour, Instant.MAX));
+    Expiry.run(
+        repository, new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(hour, Instant.MAX));
     checkSame(store);
   }
 
@@ -401,7 +409,8 @@ final class LogCompactionTest {
 
   private static CompactionReport compact(ObjectStore store, CompactionLevels levels)
       throws Exception {
-    return Repository.open(store).compact(Histories.LINEAGE, levels, Histories.SMALL_PARTS);
+    return LogCompactor.compact(
+        Repository.open(store), Histories.LINEAGE, levels, Histories.SMALL_PARTS);
   }
 
   private static void checkSame(ObjectStore store) throws Exception {
@@ -410,7 +419,7 @@ final class LogCompactionTest {
   }
 
   private static VerifyReport verify(ObjectStore store) throws Exception {
-    return Repository.open(store).verify(Progress.NONE);
+    return RepositoryVerifier.verify(Repository.open(store), Progress.NONE);
   }
 
   private static long count(ObjectStore store, String prefix) throws Exception {

@@ -11,6 +11,7 @@ import io.lodestone.repository.objects.CountingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
@@ -76,7 +77,7 @@ final class LookupCostTest {
       writer.commit();
     }
     CompactionLevels levels = new CompactionLevels(List.of(Duration.ofSeconds(30)), 1L << 30);
-    Repository.open(plain).compact(Histories.LINEAGE, levels, Histories.SMALL_PARTS);
+    LogCompactor.compact(Repository.open(plain), Histories.LINEAGE, levels, Histories.SMALL_PARTS);
     Iterator<StoredObject> all = plain.list(NAMES.root(), "");
     while (all.hasNext()) {
       StoredObject next = all.next();
@@ -142,7 +143,7 @@ final class LookupCostTest {
   }
 
   private static BackupContents looking() throws Exception {
-    BackupContents contents = Repository.open(store).contents(Histories.LINEAGE, folder);
+    BackupContents contents = new BackupContents(Repository.open(store), Histories.LINEAGE, folder);
     store.takeReads();
     store.takeBytes();
     return contents;

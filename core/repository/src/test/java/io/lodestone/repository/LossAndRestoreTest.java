@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -31,7 +32,7 @@ final class LossAndRestoreTest {
 
   private final MemoryObjectStore store = new MemoryObjectStore();
   private final Repository repository = Repository.openOrCreate(store).warningTo(text -> {});
-  private final LineageResolver resolver = repository.resolver(CLOCK);
+  private final LineageResolver resolver = new LineageResolver(repository, CLOCK);
   private final Map<Lineage, BackupAudit> audits = new HashMap<>();
   private final SimulatedCluster original = new SimulatedCluster(1, 1, START);
   private final Lineage first;
@@ -52,23 +53,24 @@ final class LossAndRestoreTest {
   private Lineage store(SimulatedCluster cluster, List<List<StreamItem>> commits) throws Exception {
     Lineage lineage = cluster.backUp(store, commits);
     now = cluster.now();
-    repository
-        .ownership(
+    new Ownership(
+            repository,
             new ConfiguredCluster(Optional.of("prod"), host, List.of(endpoint)),
             request -> RangeResponse.getDefaultInstance())
         .record(lineage);
-    assertThat(repository.recordOrigin(lineage, host + endpoint)).isTrue();
-    boolean unusedCurrent = repository.successions().recordObserved(lineage, now);
+    assertThat(OriginFinder.record(repository, lineage, host + endpoint)).isTrue();
+    boolean unusedCurrent = new Successions(repository).recordObserved(lineage, now);
     BackupVerdict unused =
         audits
-            .computeIfAbsent(lineage, any -> repository.audit(lineage, CLOCK))
+            .computeIfAbsent(lineage, any -> new BackupAudit(repository, lineage, CLOCK))
             .runAndRecord(host + endpoint, false);
     return lineage;
   }
 
   /** An agent cannot tell one empty cluster from another, so it then sees no divergence. */
   private Lineage loseData(int laterWrites) throws Exception {
-    long end = repository.tail(repository.newest(1).orElseThrow()).orElseThrow().revision();
+    long end =
+        LogTail.read(repository.log(repository.newest(1).orElseThrow())).orElseThrow().revision();
     return backUp(
         new SimulatedCluster(1, now.getEpochSecond(), now),
         end > 1 ? Reason.DIVERGED : Reason.REQUESTED,
@@ -76,11 +78,11 @@ final class LossAndRestoreTest {
   }
 
   private void recordRestore(Lineage lineage, long revision) {
-    repository.recordRestore(lineage, revision, Clock.fixed(now, ZoneOffset.UTC));
+    new Successions(repository).recordRestore(lineage, revision, Clock.fixed(now, ZoneOffset.UTC));
   }
 
   private void assertLost(Lineage lost) throws IOException {
-    assertThat(repository.verdict(resolver.current()).findings())
+    assertThat(BackupVerdict.read(repository, resolver.current()).findings())
         .singleElement()
         .satisfies(finding -> assertThat(finding.hint()).startsWith("restore lineage " + lost));
     assertThat(
@@ -90,7 +92,7 @@ final class LossAndRestoreTest {
 
   private void assertHealthy(Lineage lineage) throws IOException {
     assertThat(resolver.current()).isEqualTo(lineage);
-    assertThat(repository.verdict(lineage).findings()).isEmpty();
+    assertThat(BackupVerdict.read(repository, lineage).findings()).isEmpty();
     assertThat(resolver.toRestore(RecoveryTarget.NEWEST).lineage()).isEqualTo(lineage);
   }
 
@@ -114,7 +116,7 @@ final class LossAndRestoreTest {
 
     Lineage empty = loseData(2);
 
-    assertThat(repository.verdict(empty).problem().orElseThrow().hint())
+    assertThat(BackupVerdict.read(repository, empty).problem().orElseThrow().hint())
         .startsWith("restore lineage " + recovered);
   }
 
@@ -123,7 +125,7 @@ final class LossAndRestoreTest {
     recordSuccession(Succession.Cause.RECOVERY, first, 2, 1_000);
     SimulatedCluster second = original.restored(2, 1_000);
     Lineage undone = backUp(second, Reason.INITIAL, 5);
-    repository.successions().recordReturn(2, 1, now);
+    new Successions(repository).recordReturn(2, 1, now);
     recordSuccession(Succession.Cause.PROMOTION, undone, 3, 2_000);
     Lineage promoted = backUp(second.restored(3, 2_000), Reason.INITIAL, 5);
 
@@ -135,9 +137,8 @@ final class LossAndRestoreTest {
 
   private void recordSuccession(Succession.Cause cause, Lineage of, long id, long startRevision)
       throws IOException {
-    OptionalLong end = OptionalLong.of(repository.tail(of).orElseThrow().revision());
-    repository
-        .successions()
+    OptionalLong end = OptionalLong.of(LogTail.read(repository.log(of)).orElseThrow().revision());
+    new Successions(repository)
         .record(new Successions.NewCluster(cause, of, id, startRevision, end, 0), now);
   }
 
@@ -164,7 +165,7 @@ final class LossAndRestoreTest {
     endpoint = "etcd:2379";
     Lineage wiped = loseData(2);
 
-    assertThat(repository.verdict(wiped).problem().orElseThrow().hint())
+    assertThat(BackupVerdict.read(repository, wiped).problem().orElseThrow().hint())
         .startsWith("restore lineage " + first);
     assertThatThrownBy(resolver::current).isInstanceOf(LineageChoiceException.class);
   }
@@ -199,8 +200,7 @@ final class LossAndRestoreTest {
   void endsFindingAfterRecoveryFromBackupOrOtherData(boolean fromBackup) throws Exception {
     loseData(0);
     OptionalLong source = fromBackup ? OptionalLong.of(21) : OptionalLong.empty();
-    repository
-        .successions()
+    new Successions(repository)
         .record(
             new Successions.NewCluster(Succession.Cause.RECOVERY, first, 2, 1_000, source, 1), now);
 
@@ -212,17 +212,18 @@ final class LossAndRestoreTest {
     Lineage empty = loseData(0);
     Repository copy = Repository.openOrCreate(new MemoryObjectStore());
     copyTo(copy);
-    assertThat(copy.verdict(empty).has(BackupVerdict.Kind.DATA_LOST)).isTrue();
+    assertThat(BackupVerdict.read(copy, empty).has(BackupVerdict.Kind.DATA_LOST)).isTrue();
 
     backUp(original.restored(1, 21), Reason.COMPACTED, 1);
     copyTo(copy);
-    assertThat(copy.verdict(empty).findings()).isEmpty();
+    assertThat(BackupVerdict.read(copy, empty).findings()).isEmpty();
   }
 
   private void copyTo(Repository copy) throws Exception {
     for (Lineage lineage : repository.lineages()) {
       RepositoryCopyReport unused =
-          repository.copyTo(
+          LineageCopier.copy(
+              repository,
               copy,
               lineage,
               new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));

@@ -11,6 +11,10 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnconditionalStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -57,33 +61,33 @@ final class PausedWriterTest {
 
   @Test
   void whatAnyWriterReportsAsDurableIsInTheLog() throws Exception {
-    live(Writers.AGENTS);
+    live(Mix.AGENTS);
   }
 
   /** A copy that one run after the other goes on with, beside its own compaction. */
   @Test
   void whatAnyCopyReportsAsCopiedIsThere() throws Exception {
-    live(Writers.COPIES);
+    live(Mix.COPIES);
   }
 
   @Test
   void aCopyNeverHidesWhatAnAgentHasWrittenAfterTakingItOver() throws Exception {
-    live(Writers.COPIES_AND_AGENTS);
+    live(Mix.COPIES_AND_AGENTS);
   }
 
   /** In this life, a copy wakes up when the original has merged entries across an agent's end. */
   @Test
   void aCopyDoesNotTakeTheEntriesOfAnAgentForItsOwn() throws Exception {
-    new Life(182, Writers.COPIES_AND_AGENTS).live();
+    new Life(182, Mix.COPIES_AND_AGENTS).live();
   }
 
-  private enum Writers {
+  private enum Mix {
     AGENTS,
     COPIES,
     COPIES_AND_AGENTS
   }
 
-  private static void live(Writers writers) throws Exception {
+  private static void live(Mix writers) throws Exception {
     int reports = 0;
     int fenced = 0;
     for (long seed = FIRST_SEED; seed < FIRST_SEED + LIVES; seed++) {
@@ -97,7 +101,7 @@ final class PausedWriterTest {
       fenced += one.fenced;
     }
     assertThat(reports).isGreaterThan(LIVES);
-    assertThat(fenced).isGreaterThanOrEqualTo(writers == Writers.AGENTS ? LIVES : 0);
+    assertThat(fenced).isGreaterThanOrEqualTo(writers == Mix.AGENTS ? LIVES : 0);
   }
 
   /** One repository and all who use it. */
@@ -107,14 +111,14 @@ final class PausedWriterTest {
     /** Another repository, in peace, of which {@link #store} may be a copy. */
     private final ObjectStore source = new MemoryObjectStore();
 
-    private final Writers writers;
+    private final Mix writers;
     private final Random random;
     private final boolean upgraded;
     private long newest;
     private int reports;
     private int fenced;
 
-    Life(long seed, Writers writers) {
+    Life(long seed, Mix writers) {
       this.writers = writers;
       this.random = new Random(seed);
       this.upgraded = !BALLOTS && seed % 2 == 1;
@@ -122,21 +126,21 @@ final class PausedWriterTest {
 
     void live() throws Exception {
       if (upgraded) {
-        Repository.openOrCreate(store).upgradeFormat();
+        Repository.openOrCreate(store).root().announceNotices();
       }
-      int takeover = writers == Writers.COPIES_AND_AGENTS ? random.nextInt(TURNS / 2) : TURNS;
+      int takeover = writers == Mix.COPIES_AND_AGENTS ? random.nextInt(TURNS / 2) : TURNS;
       try (Turns turns = new Turns(random)) {
         for (int turn = 0; turn < TURNS; turn++) {
           if (turns.running() < 5) {
-            boolean copied =
-                writers != Writers.AGENTS && (turn < takeover || random.nextInt(4) == 0);
+            boolean copied = writers != Mix.AGENTS && (turn < takeover || random.nextInt(4) == 0);
             begin(turns, copied ? nextOfCopy(turn) : next(turn));
           }
           turns.next();
         }
         turns.finish();
       }
-      assertThat(Repository.open(store).verify(Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems())
+          .isEmpty();
     }
 
     private void begin(Turns turns, Turns.Work work) {
@@ -175,11 +179,11 @@ final class PausedWriterTest {
     private void copy(ObjectStore through, WriterIdentity holder)
         throws IOException, InterruptedException {
       RepositoryCopyReport done =
-          Repository.open(source)
-              .copyTo(
-                  Repository.openOrCreate(through),
-                  Histories.LINEAGE,
-                  new RepositoryCopySettings(holder, 1, ONE_THREAD, bytes -> {}));
+          LineageCopier.copy(
+              Repository.open(source),
+              Repository.openOrCreate(through),
+              Histories.LINEAGE,
+              new RepositoryCopySettings(holder, 1, ONE_THREAD, bytes -> {}));
       checkFound(done.revision(), SOURCE);
     }
 
@@ -199,8 +203,12 @@ final class PausedWriterTest {
     private void write(ObjectStore through, WriterIdentity holder, int revisions, boolean checked)
         throws IOException, InterruptedException {
       try (RepositoryWriter writer =
-          Repository.openOrCreate(through)
-              .openWriter(Histories.CLUSTER, holder, TakeoverTimeout.FORCED, ONE_THREAD)) {
+          Writers.open(
+              Repository.openOrCreate(through),
+              Histories.CLUSTER,
+              holder,
+              TakeoverTimeout.FORCED,
+              ONE_THREAD)) {
         long done = writer.resumeFrom().end().map(ResumePosition.End::revision).orElse(0L);
         for (long revision = done + 1; revision <= done + revisions; revision++) {
           capture(writer, revision, holder.agentId());
@@ -247,14 +255,15 @@ final class PausedWriterTest {
 
     private static void compact(ObjectStore through) throws IOException, InterruptedException {
       CompactionReport unused =
-          Repository.open(through).compact(Histories.LINEAGE, LEVELS, ONE_THREAD);
+          LogCompactor.compact(Repository.open(through), Histories.LINEAGE, LEVELS, ONE_THREAD);
     }
 
     private void expire(ObjectStore through) throws IOException {
       Repository repository = Repository.open(through);
       Instant now = START.plusSeconds(10 * newest);
       ExpiryReport unused =
-          repository.expire(repository.planExpiry(Histories.LINEAGE, POLICY, now));
+          Expiry.run(
+              repository, new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(POLICY, now));
     }
   }
 }

@@ -6,6 +6,7 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.CountingStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.End;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ final class QuestionCostTest {
     ObjectStore store = history.store(KEYSET, SETTINGS);
     checkCosts(store, history.lastRevision());
 
-    Repository.open(store, KEYSET).compact(Histories.LINEAGE, LEVELS, SETTINGS);
+    LogCompactor.compact(Repository.open(store, KEYSET), Histories.LINEAGE, LEVELS, SETTINGS);
     checkCosts(store, history.lastRevision());
   }
 
@@ -55,7 +56,8 @@ final class QuestionCostTest {
 
     CountingStore counted = new CountingStore(store);
     try (RevisionStream stream =
-        Repository.open(counted, KEYSET).source(Histories.LINEAGE).openKeys(List.of(ten))) {
+        new RepositorySource(Repository.open(counted, KEYSET), Histories.LINEAGE)
+            .openKeys(List.of(ten))) {
       int items = 0;
       while (!(stream.next() instanceof End)) {
         items++;
@@ -68,7 +70,8 @@ final class QuestionCostTest {
   private void checkCost(ObjectStore store, long mostBytes, Question question) throws Exception {
     CountingStore counted = new CountingStore(store);
     List<Object> answer = new ArrayList<>();
-    question.ask(Repository.open(counted, KEYSET).contents(Histories.LINEAGE, folder), answer);
+    question.ask(
+        new BackupContents(Repository.open(counted, KEYSET), Histories.LINEAGE, folder), answer);
 
     assertThat(answer).isNotEmpty();
     checkReads(counted, mostBytes);

@@ -154,9 +154,12 @@ final class ReadAheadTest {
     Instant now = Instant.parse("2026-11-20T12:00:00Z");
     WriterSettings settings = WriterSettings.DEFAULT.withUploads(2);
     try (RepositoryWriter writer =
-        Repository.openOrCreate(store)
-            .openWriter(
-                Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, settings)) {
+        Writers.open(
+            Repository.openOrCreate(store),
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            settings)) {
       writer.accept(
           new BaseStart(new StreamOrigin(Histories.CLUSTER, 1, "3.5.30"), now, Reason.INITIAL));
       writer.accept(new Compaction(-1, -1));

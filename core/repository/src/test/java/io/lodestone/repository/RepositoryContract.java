@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.StreamContract;
@@ -12,23 +13,23 @@ abstract class RepositoryContract extends StreamContract {
 
   @Override
   protected RevisionSink newSink() throws Exception {
-    return Repository.openOrCreate(openStore())
-        .openWriter(
-            Histories.CLUSTER,
-            Histories.HOLDER,
-            TakeoverTimeout.WHEN_SILENT,
-            Histories.SMALL_PARTS);
+    return Writers.open(
+        Repository.openOrCreate(openStore()),
+        Histories.CLUSTER,
+        Histories.HOLDER,
+        TakeoverTimeout.WHEN_SILENT,
+        Histories.SMALL_PARTS);
   }
 
   @Override
   protected RevisionSource written() throws Exception {
     Repository repository = Repository.open(openStore());
-    return repository.source(repository.newest(Histories.CLUSTER).orElseThrow());
+    return new RepositorySource(repository, repository.newest(Histories.CLUSTER).orElseThrow());
   }
 
   @Override
   protected boolean anythingVisible() throws Exception {
-    return Repository.open(openStore()).describe().lineages().stream()
+    return RepositoryDescriber.describe(Repository.open(openStore())).lineages().stream()
         .anyMatch(lineage -> !lineage.bases().isEmpty());
   }
 }

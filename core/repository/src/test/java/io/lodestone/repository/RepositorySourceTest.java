@@ -11,6 +11,8 @@ import io.lodestone.repository.RepositoryDescription.Gap;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
@@ -164,10 +166,11 @@ final class RepositorySourceTest {
     Repository repository = Repository.open(store);
     assertThat(
             Histories.read(
-                repository.source(Histories.LINEAGE).openAtBase(Reason.INITIAL),
+                new RepositorySource(repository, Histories.LINEAGE).openAtBase(Reason.INITIAL),
                 StreamOrder.atBase()))
         .isEqualTo(uncompacted(10, 12));
-    assertThat(repository.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).problems())
+        .isEmpty();
   }
 
   @Test
@@ -194,7 +197,8 @@ final class RepositorySourceTest {
     RandomHistory history = new RandomHistory(44);
     List<StreamItem> items = history.stream(30, 900);
     Histories.write(store, items, 1);
-    ResumePosition position = Repository.open(store).lastPosition(Histories.LINEAGE).orElseThrow();
+    ResumePosition position =
+        ResumePosition.last(Repository.open(store).log(Histories.LINEAGE)).orElseThrow();
     assertThat(position.end().orElseThrow().leases()).isEqualTo(history.leases());
     assertThat(position.end().orElseThrow().compaction().scheduled())
         .isEqualTo(history.compacted());
@@ -209,7 +213,7 @@ final class RepositorySourceTest {
   }
 
   private List<LineageDescription> describe() throws Exception {
-    return Repository.open(store).describe().lineages();
+    return RepositoryDescriber.describe(Repository.open(store)).lineages();
   }
 
   /** A base at {@code base} with one row, and a tail with one row for each revision. */

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Iterables;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Clock;
@@ -53,7 +58,7 @@ final class RetentionSafetyTest {
   }
 
   private ExpiryPlan plan(RetentionPolicy policy) throws IOException {
-    return repository.planExpiry(lineage, policy, cluster.now());
+    return new ExpiryPlanner(repository.log(lineage)).plan(policy, cluster.now());
   }
 
   private void damage(Harm harm, long seq) throws IOException {
@@ -62,7 +67,7 @@ final class RetentionSafetyTest {
   }
 
   private void assertRestores(long revision) throws Exception {
-    assertThat(SimulatedCluster.restore(repository.source(lineage).at(revision)))
+    assertThat(SimulatedCluster.restore(new RepositorySource(repository, lineage).at(revision)))
         .isEqualTo(cluster.stateAt(revision));
   }
 
@@ -83,19 +88,19 @@ final class RetentionSafetyTest {
   @Test
   void keepsOldBaseWhileItsReplacementIsDamaged() throws Exception {
     takeBases(3, HOUR);
-    Mark unused = repository.mark(lineage, 2, Clock.systemUTC());
+    Mark unused = new Marks(repository.log(lineage)).add(2, Clock.systemUTC());
     ExpiryPlan plan = plan(NEWEST_ONLY);
     damage(Harm.FLIPPED_AT_THE_END, Iterables.getLast(plan.kept()).firstSeq());
 
-    assertThat(repository.expire(plan).refused()).isNotEmpty();
+    assertThat(Expiry.run(repository, plan).refused()).isNotEmpty();
     assertRestores(8);
-    assertThat(repository.verdict(lineage).damage()).isNotEmpty();
+    assertThat(BackupVerdict.read(repository, lineage).damage()).isNotEmpty();
   }
 
   @Test
   void keepsWhatLeadsToDamagedMark() throws Exception {
     takeBases(4, HOUR);
-    Mark unused = repository.mark(lineage, 8, Clock.systemUTC());
+    Mark unused = new Marks(repository.log(lineage)).add(8, Clock.systemUTC());
     ExpiryPlan.Kept marked = plan(NEWEST_ONLY).kept().get(0);
     damage(Harm.FLIPPED_IN_THE_HEADER, marked.lastSeq());
     damage(Harm.FLIPPED_IN_THE_HEADER, marked.lastSeq() + 1);
@@ -110,12 +115,14 @@ final class RetentionSafetyTest {
     takeBases(3, HOUR);
     ExpiryPlan plan = plan(NEWEST_ONLY);
     var unused =
-        repository.compact(
+        LogCompactor.compact(
+            repository,
             lineage,
             new CompactionLevels(List.of(Duration.ofMinutes(10)), 1 << 20),
             WriterSettings.DEFAULT);
 
-    assertThatThrownBy(() -> repository.expire(plan)).hasMessageContaining("has changed since");
+    assertThatThrownBy(() -> Expiry.run(repository, plan))
+        .hasMessageContaining("has changed since");
     assertRestores(3);
   }
 
@@ -123,17 +130,20 @@ final class RetentionSafetyTest {
   @ValueSource(booleans = {false, true})
   void keepsChainIntactAroundExpiredEntries(boolean firstIsDamaged) throws Exception {
     takeBases(4, HOUR);
-    Mark unused = repository.mark(lineage, 2, Clock.systemUTC());
+    Mark unused = new Marks(repository.log(lineage)).add(2, Clock.systemUTC());
     ExpiryPlan plan = plan(NEWEST_ONLY);
     if (firstIsDamaged) {
       damage(Harm.FLIPPED_IN_THE_HEADER, Iterables.getLast(plan.stale()).firstSeq());
     }
 
-    assertThat(repository.expire(plan).objects()).isPositive();
+    assertThat(Expiry.run(repository, plan).objects()).isPositive();
 
-    assertThat(repository.verify(lineage, VerifyReport.Progress.NONE).problems()).isEmpty();
+    assertThat(
+            RepositoryVerifier.verify(repository, lineage, VerifyReport.Progress.NONE).problems())
+        .isEmpty();
     assertRestores(2);
-    assertThatThrownBy(() -> repository.source(lineage).at(START.plus(Duration.ofMinutes(90))))
+    assertThatThrownBy(
+            () -> new RepositorySource(repository, lineage).at(START.plus(Duration.ofMinutes(90))))
         .hasMessageContaining("is not in the backup");
   }
 
@@ -179,8 +189,7 @@ final class RetentionSafetyTest {
 
     RetentionPolicy policy = new RetentionPolicy(Duration.ofDays(2), List.of(), bases);
     assertThat(
-            repository
-                .predecessors(lineage)
+            new PredecessorRetention(repository, lineage)
                 .plan(predecessor, policy, cluster.now())
                 .orElseThrow()
                 .kept())

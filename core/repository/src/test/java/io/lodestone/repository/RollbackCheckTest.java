@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.lineage.LineageDrop;
+import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -51,17 +55,21 @@ final class RollbackCheckTest {
       throws Exception {
     Repository repository = Repository.openOrCreate(into, KEYS);
     try (RepositoryWriter writer =
-        repository.openWriter(
-            of.id(), Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, Histories.SMALL_PARTS)) {
+        Writers.open(
+            repository,
+            of.id(),
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            Histories.SMALL_PARTS)) {
       for (List<StreamItem> items : commits) {
         Histories.feed(writer, items, Integer.MAX_VALUE);
       }
-      boolean unused = repository.recordOrigin(writer.lineage(), "host");
+      boolean unused = OriginFinder.record(repository, writer.lineage(), "host");
     }
   }
 
   private static RollbackCheck check(ObjectStore of) throws IOException {
-    return Repository.openOrCreate(of, KEYS).rollbackCheck(CLOCK);
+    return new RollbackCheck(Repository.openOrCreate(of, KEYS), CLOCK);
   }
 
   @Test
@@ -97,7 +105,7 @@ final class RollbackCheckTest {
     Lineage unused =
         cluster.backUp(plain, List.of(cluster.base(Reason.INITIAL, -1), cluster.write(10)));
 
-    assertThat(Repository.open(plain, ContentCipher.NONE).rollbackCheck(CLOCK).find(seen))
+    assertThat(new RollbackCheck(Repository.open(plain, ContentCipher.NONE), CLOCK).find(seen))
         .isEmpty();
     assertThat(check(plain).find(seen)).isPresent();
   }
@@ -123,13 +131,16 @@ final class RollbackCheckTest {
 
     cluster.moveClock(Duration.ofDays(1));
     backUp(store, cluster, List.of(cluster.idle(), cluster.idle()));
-    repository.compact(
-        FIRST, new CompactionLevels(List.of(Duration.ofHours(1)), 1L << 30), Histories.SMALL_PARTS);
+    LogCompactor.compact(
+        repository,
+        FIRST,
+        new CompactionLevels(List.of(Duration.ofHours(1)), 1L << 30),
+        Histories.SMALL_PARTS);
     assertThat(repository.log(FIRST).allSpans()).isNotEmpty();
     assertThat(check(store).find(seen)).isEmpty();
 
     backUp(store, cluster, List.of(cluster.base(Reason.REQUESTED, -1)));
-    repository.expire(FIRST, RetentionPolicy.parse("any point for 1h"), CLOCK);
+    Expiry.run(repository, FIRST, RetentionPolicy.parse("any point for 1h"), CLOCK);
     assertThat(repository.log(FIRST).allSpans()).anyMatch(span -> span.level() == 0);
     assertThat(check(store).find(seen)).isEmpty();
   }
@@ -140,7 +151,7 @@ final class RollbackCheckTest {
     backUp(store, recovered, List.of(recovered.base(Reason.INITIAL, -1)));
     assertThat(check(store).find(seen)).isEmpty();
 
-    long unused = Repository.open(store, KEYS).drop(FIRST, CLOCK);
+    long unused = LineageDrop.drop(Repository.open(store, KEYS).log(FIRST), CLOCK.instant());
     assertThat(check(store).find(seen)).isEmpty();
   }
 

@@ -10,12 +10,19 @@ import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.FolderListing;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -141,7 +148,7 @@ final class RoundTripsTest {
   }
 
   private static BackupContents contents(ObjectStore store, Path spool) throws IOException {
-    return Repository.open(store).contents(Histories.LINEAGE, spool);
+    return new BackupContents(Repository.open(store), Histories.LINEAGE, spool);
   }
 
   @Test
@@ -172,21 +179,20 @@ final class RoundTripsTest {
         30,
         store -> {
           Repository report = Repository.open(store).forReport();
-          Lineage lineage = report.resolver(Clock.systemUTC()).current();
-          BackupVerdict verdict = report.audit(lineage, Clock.systemUTC()).run();
-          assertThat(report.marks(lineage)).isEmpty();
-          assertThat(report.newestSourceHash(lineage)).isEmpty();
-          assertThat(report.describe(lineage)).isEqualTo(Repository.open(near).describe(lineage));
-          assertThat(report.restorable(verdict)).hasSize(1);
+          Lineage lineage = new LineageResolver(report, Clock.systemUTC()).current();
+          BackupVerdict verdict = new BackupAudit(report, lineage, Clock.systemUTC()).run();
+          assertThat(new Marks(report.log(lineage)).list()).isEmpty();
+          assertThat(new SourceHashes(report.log(lineage)).newestComparable()).isEmpty();
+          assertThat(RepositoryDescriber.describe(report, lineage))
+              .isEqualTo(RepositoryDescriber.describe(Repository.open(near), lineage));
+          assertThat(RepositoryDescriber.restorable(report, verdict)).hasSize(1);
         });
     measure(
         "find a time",
         20,
         store ->
             assertThat(
-                    Repository.open(store)
-                        .forReport()
-                        .source(Histories.LINEAGE)
+                    new RepositorySource(Repository.open(store).forReport(), Histories.LINEAGE)
                         .at(START.plusSeconds(200))
                         .revision())
                 .isEqualTo(202));
@@ -196,17 +202,19 @@ final class RoundTripsTest {
         "verify",
         most,
         store ->
-            assertThat(Repository.open(store).verify(VerifyReport.Progress.NONE).problems())
+            assertThat(
+                    RepositoryVerifier.verify(Repository.open(store), VerifyReport.Progress.NONE)
+                        .problems())
                 .isEmpty());
     measure(
         "compact",
         most,
         store ->
-            Repository.open(store)
-                .compact(
-                    Histories.LINEAGE,
-                    new CompactionLevels(List.of(Duration.ofMinutes(2)), 1 << 20),
-                    WriterSettings.DEFAULT));
+            LogCompactor.compact(
+                Repository.open(store),
+                Histories.LINEAGE,
+                new CompactionLevels(List.of(Duration.ofMinutes(2)), 1 << 20),
+                WriterSettings.DEFAULT));
     assertThat(Histories.read(new Distant(near))).isEqualTo(items);
   }
 
@@ -215,15 +223,16 @@ final class RoundTripsTest {
     write(200, Duration.ofSeconds(1), 200);
     List<StreamItem> items = Histories.read(near);
     try (RevisionStream stream =
-        Repository.open(new Distant(near))
-            .forReport()
-            .source(Histories.LINEAGE)
+        new RepositorySource(Repository.open(new Distant(near)).forReport(), Histories.LINEAGE)
             .withoutDetours()
             .openAtBase(Reason.INITIAL)) {
       for (int i = 0; i < items.size(); i++) {
         if (i == 30) {
-          Repository.open(near)
-              .compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+          LogCompactor.compact(
+              Repository.open(near),
+              Histories.LINEAGE,
+              CompactionLevels.DEFAULT,
+              WriterSettings.DEFAULT);
         }
         assertThat(stream.next()).isEqualTo(items.get(i));
       }
@@ -246,16 +255,18 @@ final class RoundTripsTest {
     RetentionPolicy keep =
         RetentionPolicy.parse(
             "any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year");
-    repository.expire(
-        repository.planExpiry(Histories.LINEAGE, keep, START.plus(Duration.ofDays(days))));
+    Expiry.run(
+        repository,
+        new ExpiryPlanner(repository.log(Histories.LINEAGE))
+            .plan(keep, START.plus(Duration.ofDays(days))));
 
     measure("newest point of " + days + " days", 10, store -> Histories.source(store).revision());
     measure(
         "all points of " + days + " days",
         60,
         store ->
-            assertThat(Repository.open(store).restorable(Histories.LINEAGE))
-                .isEqualTo(repository.restorable(Histories.LINEAGE)));
+            assertThat(RepositoryDescriber.restorable(Repository.open(store), Histories.LINEAGE))
+                .isEqualTo(RepositoryDescriber.restorable(repository, Histories.LINEAGE)));
   }
 
   @Test
@@ -277,12 +288,14 @@ final class RoundTripsTest {
           }
         };
     Repository stale = Repository.open(bucket).forReport();
-    assertThat(stale.restorable(Histories.LINEAGE)).hasSize(1);
-    Repository.open(near)
-        .compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
-    assertThat(stale.audit(Histories.LINEAGE, Clock.systemUTC()).run().damage()).isEmpty();
+    assertThat(RepositoryDescriber.restorable(stale, Histories.LINEAGE)).hasSize(1);
+    LogCompactor.compact(
+        Repository.open(near), Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+    assertThat(new BackupAudit(stale, Histories.LINEAGE, Clock.systemUTC()).run().damage())
+        .isEmpty();
 
-    BackupAudit audit = Repository.open(bucket).audit(Histories.LINEAGE, Clock.systemUTC());
+    BackupAudit audit =
+        new BackupAudit(Repository.open(bucket), Histories.LINEAGE, Clock.systemUTC());
     listings.set(0);
     assertThat(audit.run().damage()).isEmpty();
     assertThat(listings).hasValueLessThanOrEqualTo(4); // The first round also lists the lineages.

@@ -156,9 +156,12 @@ final class SearchedHistory {
   ObjectStore store(ContentCipher cipher, WriterSettings settings) throws Exception {
     ObjectStore store = new MemoryObjectStore();
     try (RepositoryWriter writer =
-        Repository.openOrCreate(store, cipher)
-            .openWriter(
-                Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, settings)) {
+        Writers.open(
+            Repository.openOrCreate(store, cipher),
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.WHEN_SILENT,
+            settings)) {
       Histories.feed(writer, items, 10);
     }
     return store;

@@ -113,8 +113,8 @@ final class SimulatedCluster {
   Lineage backUp(ObjectStore store, List<List<StreamItem>> commits) throws Exception {
     Repository repository = Repository.openOrCreate(store);
     try (RepositoryWriter writer =
-        repository.openWriter(
-            id, Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, Histories.SMALL_PARTS)) {
+        Writers.open(
+            repository, id, Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, Histories.SMALL_PARTS)) {
       for (List<StreamItem> items : commits) {
         Histories.feed(writer, items, Integer.MAX_VALUE);
       }

@@ -60,7 +60,8 @@ final class SmallHeapTest {
           Repository copy = Repository.openOrCreate(new FileObjectStore(folder.resolve("copy")))) {
         Lineage lineage = writeBase(original, written);
         var unused =
-            original.copyTo(
+            LineageCopier.copy(
+                original,
                 copy,
                 lineage,
                 new RepositoryCopySettings(
@@ -70,7 +71,9 @@ final class SmallHeapTest {
                     bytes -> {}));
         System.out.println(
             "read "
-                + values(copy.source(lineage).readingAhead(RepositoryCopySettings.MAX_PARALLEL))
+                + values(
+                    new RepositorySource(copy, lineage)
+                        .readingAhead(RepositoryCopySettings.MAX_PARALLEL))
                 + " values");
       }
     }
@@ -99,7 +102,7 @@ final class SmallHeapTest {
               .setValue(ByteString.copyFrom(noise))
               .build();
       try (RepositoryWriter writer =
-          repository.openWriter(CLUSTER, WRITER, TakeoverTimeout.FORCED, settings)) {
+          Writers.open(repository, CLUSTER, WRITER, TakeoverTimeout.FORCED, settings)) {
         writer.accept(
             new BaseStart(new StreamOrigin(CLUSTER, 1, "3.5.30"), Instant.EPOCH, Reason.INITIAL));
         writer.accept(new Compaction(-1, -1));

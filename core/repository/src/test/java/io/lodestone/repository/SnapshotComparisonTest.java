@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.maintenance.AcceptFindings;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryVerifier;
+import io.lodestone.repository.verify.SnapshotComparator;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -74,7 +77,8 @@ final class SnapshotComparisonTest {
   void anotherValueIsAProblemUntilItIsAccepted(long compacted) throws Exception {
     write(logWith(put(4, "a", "wrong")), compacted);
     Repository repository = Repository.open(store);
-    assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
+        .isTrue();
 
     assertThat(compare().flatMap(SnapshotComparison::difference))
         .contains("a change at revision 4 differs between the two");
@@ -84,10 +88,11 @@ final class SnapshotComparisonTest {
 
     Histories.write(store, snapshot(compacted), 1);
     assertThat(compare().orElseThrow().difference()).isEmpty();
-    assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
+    assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
+        .isTrue();
     assertThat(verdict().problem()).as("the earlier points are still wrong").isPresent();
 
-    repository.accept(LINEAGE);
+    AcceptFindings.accept(repository, LINEAGE);
     assertThat(verdict().problem()).isEmpty();
   }
 
@@ -212,10 +217,11 @@ final class SnapshotComparisonTest {
   }
 
   private Optional<SnapshotComparison> compare() throws IOException {
-    return Repository.open(store).compareWithSnapshot(LINEAGE, folder, CLOCK);
+    return new SnapshotComparator(Repository.open(store).log(LINEAGE), folder, CLOCK)
+        .compareNewest();
   }
 
   private BackupVerdict verdict() throws IOException {
-    return Repository.open(store).verdict(LINEAGE);
+    return BackupVerdict.read(Repository.open(store), LINEAGE);
   }
 }

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.maintenance.SynthesizeBase;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -55,7 +61,7 @@ final class SourceHashTest {
     Histories.write(store, items.subList(0, end), 4);
     Repository repository = Repository.open(store);
     for (long revision : hashed) {
-      repository.keepSourceHash(Histories.LINEAGE, hashOf(seed, revision));
+      new SourceHashes(repository.log(Histories.LINEAGE)).keep(hashOf(seed, revision));
     }
     return repository;
   }
@@ -67,7 +73,7 @@ final class SourceHashTest {
     for (int seed = 0; seed < 8; seed++) {
       for (long revision : new long[] {30, 47, 90}) {
         try (Repository repository = written(new MemoryObjectStore(), seed, revision)) {
-          VerifyReport report = repository.verify(Progress.NONE);
+          VerifyReport report = RepositoryVerifier.verify(repository, Progress.NONE);
           assertThat(report.problems()).as("seed %d, revision %d", seed, revision).isEmpty();
           assertThat(report.sourceHashes()).isEqualTo(1);
         }
@@ -79,8 +85,8 @@ final class SourceHashTest {
   void anotherHashIsDamageAndBothAreNamed() throws Exception {
     try (Repository repository = written(new MemoryObjectStore(), 3, 40)) {
       SourceHash wrong = new SourceHash(60, hashOf(3, 60).compactRevision(), 12345, "m1", NOON);
-      repository.keepSourceHash(Histories.LINEAGE, wrong);
-      VerifyReport report = repository.verify(Progress.NONE);
+      new SourceHashes(repository.log(Histories.LINEAGE)).keep(wrong);
+      VerifyReport report = RepositoryVerifier.verify(repository, Progress.NONE);
       assertThat(report.sourceHashes()).isZero();
       assertThat(report.problems())
           .singleElement()
@@ -98,7 +104,7 @@ final class SourceHashTest {
   void whicheverReadTheStoreFailsThatIsNoDamage() throws Exception {
     MemoryObjectStore store = new MemoryObjectStore();
     try (Repository repository = written(store, 3, 40)) {
-      assertThat(repository.verify(Progress.NONE).problems()).isEmpty();
+      assertThat(RepositoryVerifier.verify(repository, Progress.NONE).problems()).isEmpty();
     }
     for (LodestoneException failure :
         List.of(
@@ -129,7 +135,7 @@ final class SourceHashTest {
           }
         };
     try {
-      assertThat(Repository.open(failing).verify(Progress.NONE).problems())
+      assertThat(RepositoryVerifier.verify(Repository.open(failing), Progress.NONE).problems())
           .as("read %d", last)
           .isEmpty();
       return false;
@@ -144,20 +150,28 @@ final class SourceHashTest {
     int seed = seedThatCompactsBetween(60, 90);
     ObjectStore store = new MemoryObjectStore();
     try (Repository repository = written(store, seed, 60)) {
-      assertThat(repository.newestSourceHash(Histories.LINEAGE)).contains(hashOf(seed, 60));
+      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).newestComparable())
+          .contains(hashOf(seed, 60));
       WriterIdentity maker = new WriterIdentity("maker", "host-1", 2);
       assertThat(
-              repository.synthesizeBase(
-                  Histories.LINEAGE, maker, Histories.SMALL_PARTS, folder.resolve("spool")))
+              SynthesizeBase.build(
+                  repository,
+                  Histories.LINEAGE,
+                  maker,
+                  Histories.SMALL_PARTS,
+                  folder.resolve("spool")))
           .isTrue();
-      assertThat(repository.sourceHash(Histories.LINEAGE, 60)).isPresent();
+      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).comparable(60)).isPresent();
       RetentionPolicy nothing = new RetentionPolicy(Duration.ZERO, List.of());
-      repository.expire(repository.planExpiry(Histories.LINEAGE, nothing, Instant.MAX));
+      Expiry.run(
+          repository,
+          new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(nothing, Instant.MAX));
 
-      assertThat(repository.source(Histories.LINEAGE).at(60).plan().revision()).isEqualTo(60);
-      assertThat(repository.sourceHash(Histories.LINEAGE, 60)).isEmpty();
-      assertThat(repository.newestSourceHash(Histories.LINEAGE)).isEmpty();
-      assertThat(repository.verify(Progress.NONE).problems()).isEmpty();
+      assertThat(new RepositorySource(repository, Histories.LINEAGE).at(60).plan().revision())
+          .isEqualTo(60);
+      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).comparable(60)).isEmpty();
+      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).newestComparable()).isEmpty();
+      assertThat(RepositoryVerifier.verify(repository, Progress.NONE).problems()).isEmpty();
     }
   }
 
@@ -184,24 +198,39 @@ final class SourceHashTest {
   void aCopyHasItTooAndItGoesWithWhatExpires() throws Exception {
     try (Repository repository = written(new MemoryObjectStore(), 5, 41, 90);
         Repository copy = Repository.openOrCreate(new MemoryObjectStore())) {
-      repository.copyTo(
+      LineageCopier.copy(
+          repository,
           copy,
           Histories.LINEAGE,
           new RepositoryCopySettings(Histories.HOLDER, 2, Histories.SMALL_PARTS, bytes -> {}));
-      assertThat(copy.sourceHash(Histories.LINEAGE, 41)).contains(hashOf(5, 41));
-      assertThat(copy.newestSourceHash(Histories.LINEAGE)).contains(hashOf(5, 90));
+      assertThat(new SourceHashes(copy.log(Histories.LINEAGE)).comparable(41))
+          .contains(hashOf(5, 41));
+      assertThat(new SourceHashes(copy.log(Histories.LINEAGE)).newestComparable())
+          .contains(hashOf(5, 90));
 
       WriterIdentity maker = new WriterIdentity("maker", "host-1", 2);
       assertThat(
-              repository.synthesizeBase(
-                  Histories.LINEAGE, maker, Histories.SMALL_PARTS, folder.resolve("spool")))
+              SynthesizeBase.build(
+                  repository,
+                  Histories.LINEAGE,
+                  maker,
+                  Histories.SMALL_PARTS,
+                  folder.resolve("spool")))
           .isTrue();
       RetentionPolicy nothing = new RetentionPolicy(Duration.ZERO, List.of());
-      repository.expire(repository.planExpiry(Histories.LINEAGE, nothing, Instant.MAX));
-      assertThat(repository.verify(Progress.NONE).sourceHashes()).isEqualTo(1);
-      assertThat(repository.describe().lineages().get(0).ranges().get(0).firstRevision())
+      Expiry.run(
+          repository,
+          new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(nothing, Instant.MAX));
+      assertThat(RepositoryVerifier.verify(repository, Progress.NONE).sourceHashes()).isEqualTo(1);
+      assertThat(
+              RepositoryDescriber.describe(repository)
+                  .lineages()
+                  .get(0)
+                  .ranges()
+                  .get(0)
+                  .firstRevision())
           .isGreaterThan(41);
-      assertThat(repository.sourceHash(Histories.LINEAGE, 41)).isEmpty();
+      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).comparable(41)).isEmpty();
     }
   }
 }

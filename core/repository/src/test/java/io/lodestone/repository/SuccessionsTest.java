@@ -3,6 +3,7 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -37,20 +38,19 @@ final class SuccessionsTest {
   private Lineage backUp(SimulatedCluster cluster, int writes) throws Exception {
     Lineage lineage =
         cluster.backUp(store, List.of(cluster.base(Reason.INITIAL, -1), cluster.write(writes)));
-    assertThat(repository.recordOrigin(lineage, "host")).isTrue();
+    assertThat(OriginFinder.record(repository, lineage, "host")).isTrue();
     return lineage;
   }
 
   private void record(Succession.Cause cause, long clusterId) throws IOException {
-    repository
-        .successions()
+    new Successions(repository)
         .record(
             new Successions.NewCluster(cause, first, clusterId, 10, OptionalLong.of(10), 0),
             original.now());
   }
 
   private Lineage current() throws IOException {
-    return repository.resolver(CLOCK).current();
+    return new LineageResolver(repository, CLOCK).current();
   }
 
   @Test
@@ -61,18 +61,18 @@ final class SuccessionsTest {
     Lineage recovered = backUp(original.restored(2, 10), 3);
 
     assertThat(current()).isEqualTo(recovered);
-    assertThat(repository.successions().before(recovered)).containsExactly(first);
+    assertThat(new Successions(repository).before(recovered)).containsExactly(first);
   }
 
   @Test
   void attributesEndOfLineageOnlyToSuccessorThatEnteredService() throws Exception {
     record(Succession.Cause.RECOVERY, 2);
     record(Succession.Cause.RESTORE, 3);
-    assertThat(repository.successions().endings(first)).isEmpty();
+    assertThat(new Successions(repository).endings(first)).isEmpty();
 
     Lineage recovered = backUp(original.restored(2, 10), 3);
 
-    assertThat(repository.successions().endings(recovered))
+    assertThat(new Successions(repository).endings(recovered))
         .containsOnlyKeys(first)
         .extractingByKey(first)
         .returns(Succession.Cause.RECOVERY, Succession::cause);
@@ -88,23 +88,26 @@ final class SuccessionsTest {
     assertThatThrownBy(this::current).isInstanceOf(LineageChoiceException.class);
     for (Lineage lineage : List.of(first, recovered)) {
       BackupVerdict.Finding problem =
-          repository.audit(lineage, CLOCK).runAndRecord("agent", false).problem().orElseThrow();
+          new BackupAudit(repository, lineage, CLOCK)
+              .runAndRecord("agent", false)
+              .problem()
+              .orElseThrow();
       assertThat(problem.kind()).isEqualTo(BackupVerdict.Kind.LINEAGE_AMBIGUOUS);
       assertThat(problem.text()).contains(first + " was still being backed up");
-      assertThat(repository.verdict(lineage).problem()).hasValue(problem);
+      assertThat(BackupVerdict.read(repository, lineage).problem()).hasValue(problem);
     }
 
-    assertThat(repository.successions().recordChoice(recovered, original.now()))
+    assertThat(new Successions(repository).recordChoice(recovered, original.now()))
         .containsExactly(first);
     assertThat(current()).isEqualTo(recovered);
-    assertThat(repository.verdict(recovered).problem()).isEmpty();
+    assertThat(BackupVerdict.read(repository, recovered).problem()).isEmpty();
   }
 
   @Test
   void runningAuditNoticesLaterConflictAndClearsItInTheNextRound() throws Exception {
     record(Succession.Cause.RECOVERY, 2);
     Lineage recovered = backUp(original.restored(2, 10), 3);
-    BackupAudit audit = repository.audit(recovered, CLOCK);
+    BackupAudit audit = new BackupAudit(repository, recovered, CLOCK);
     assertThat(audit.runAndRecord("agent", false).problem()).isEmpty();
     original.moveClock(Duration.ofHours(1));
     original.backUp(store, List.of(original.write(2)));
@@ -115,7 +118,7 @@ final class SuccessionsTest {
     assertThat(audit.runAndRecord("agent", false).has(BackupVerdict.Kind.LINEAGE_AMBIGUOUS))
         .isTrue();
 
-    assertThat(repository.successions().recordChoice(recovered, original.now())).isNotEmpty();
+    assertThat(new Successions(repository).recordChoice(recovered, original.now())).isNotEmpty();
     assertThat(audit.runAndRecord("agent", false).problem()).isEmpty();
   }
 
@@ -124,12 +127,12 @@ final class SuccessionsTest {
   void ignoresExerciseOnceOriginalHasContinued(Succession.Cause cause, int writes, boolean counts)
       throws Exception {
     record(cause, 2);
-    assertThat(repository.successions().hasStartAbove(first, 1, 0)).isTrue();
+    assertThat(new Successions(repository).hasStartAbove(first, 1, 0)).isTrue();
 
     original.moveClock(Duration.ofMinutes(2));
     original.backUp(store, List.of(original.write(writes), original.idle()));
 
-    assertThat(repository.successions().hasStartAbove(first, 1, 0)).isEqualTo(counts);
+    assertThat(new Successions(repository).hasStartAbove(first, 1, 0)).isEqualTo(counts);
   }
 
   @Test
@@ -138,7 +141,7 @@ final class SuccessionsTest {
     record(Succession.Cause.RECOVERY, 2);
     original.backUp(store, List.of(delayed));
 
-    assertThat(repository.successions().hasStartAbove(first, 1, 0)).isTrue();
+    assertThat(new Successions(repository).hasStartAbove(first, 1, 0)).isTrue();
   }
 
   @Test
@@ -147,7 +150,7 @@ final class SuccessionsTest {
       record(Succession.Cause.RESTORE, clusterId);
     }
 
-    assertThat(repository.successions().replacedBy(2)).isEmpty();
-    assertThat(repository.successions().replacedBy(21)).contains(first);
+    assertThat(new Successions(repository).replacedBy(2)).isEmpty();
+    assertThat(new Successions(repository).replacedBy(21)).contains(first);
   }
 }

@@ -18,6 +18,10 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.file.FileObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.repository.write.BaseSynthesis;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionRecord;
@@ -91,7 +95,8 @@ final class SynthesisTest {
         .isEqualTo(KeyspaceDigest.of(history.rows(), compacted, 150));
     assertThat(HashKv.of(scan(made), compacted, 150))
         .isEqualTo(HashKv.of(history.rows(), compacted, 150));
-    assertThat(Repository.open(store).verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems())
+        .isEmpty();
     for (long revision : new long[] {31, 90, 149}) {
       assertThat(
               Histories.read(
@@ -110,8 +115,10 @@ final class SynthesisTest {
     assertThat(readAt(store, 45)).isEqualTo(at45);
     Repository repository = Repository.open(store);
     RetentionPolicy nothing = new RetentionPolicy(Duration.ZERO, List.of());
-    repository.expire(repository.planExpiry(Histories.LINEAGE, nothing, Instant.MAX));
-    assertThat(repository.verify(Progress.NONE).problems()).isEmpty();
+    Expiry.run(
+        repository,
+        new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(nothing, Instant.MAX));
+    assertThat(RepositoryVerifier.verify(repository, Progress.NONE).problems()).isEmpty();
     assertThat(store.size(NAMES.entry(2))).isEmpty();
     assertThat(Histories.read(store)).last().isEqualTo(items.get(items.size() - 1));
   }
@@ -127,7 +134,8 @@ final class SynthesisTest {
     Histories.write(store, items.subList(0, middle), 3);
     synthesize(store);
     Histories.write(store, items.subList(middle, items.size()), 3);
-    assertThat(Repository.open(store).verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems())
+        .isEmpty();
     assertThat(Histories.read(store)).endsWith(items.get(items.size() - 1));
     assertThat(Histories.read(Histories.source(store).openAfter(31), StreamOrder.after(31)))
         .isEqualTo(Histories.read(written(items).openAfter(31), StreamOrder.after(31)));
@@ -152,8 +160,10 @@ final class SynthesisTest {
               Histories.read(
                   written(items).at(50).openAtBase(Reason.INITIAL), StreamOrder.atBase()));
       synthesize(store);
-      assertThat(Repository.open(store).verify(Progress.NONE).problems()).isEmpty();
-      assertThat(Repository.open(store).describe().lineages().get(0).bases()).hasSize(2);
+      assertThat(RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems())
+          .isEmpty();
+      assertThat(RepositoryDescriber.describe(Repository.open(store)).lineages().get(0).bases())
+          .hasSize(2);
     }
   }
 
@@ -175,7 +185,8 @@ final class SynthesisTest {
       assertThatThrownBy(() -> synthesize(store)).isInstanceOf(RepositoryHeldException.class);
       assertThat(agent.synthesizeBase(folder)).isTrue();
     }
-    assertThat(Repository.open(store).describe().lineages().get(0).bases()).hasSize(2);
+    assertThat(RepositoryDescriber.describe(Repository.open(store)).lineages().get(0).bases())
+        .hasSize(2);
   }
 
   @Test
@@ -211,8 +222,8 @@ final class SynthesisTest {
   }
 
   private boolean synthesize(ObjectStore store) throws Exception {
-    return Repository.open(store)
-        .synthesizeBase(Histories.LINEAGE, MAKER, Histories.SMALL_PARTS, folder);
+    return SynthesizeBase.build(
+        Repository.open(store), Histories.LINEAGE, MAKER, Histories.SMALL_PARTS, folder);
   }
 
   private static List<StreamItem> readAt(ObjectStore store, long revision) throws Exception {

@@ -9,6 +9,8 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnconditionalStore;
 import io.lodestone.repository.objects.file.FileObjectStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.revisions.StreamItem;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -67,7 +69,8 @@ final class TakeoverTimeoutTest {
       assertThat(describe().writer().orElseThrow().holder()).isEqualTo(SECOND);
     }
     assertThat(Histories.read(store)).isEqualTo(ITEMS);
-    assertThat(Repository.open(store).verify(Progress.NONE).isIntact()).isTrue();
+    assertThat(RepositoryVerifier.verify(Repository.open(store), Progress.NONE).isIntact())
+        .isTrue();
   }
 
   @Test
@@ -154,7 +157,8 @@ final class TakeoverTimeoutTest {
     }
     assertThat(winners).isEqualTo(1);
     assertThat(Histories.read(store)).isEqualTo(ITEMS);
-    assertThat(Repository.open(store).verify(Progress.NONE).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems())
+        .isEmpty();
   }
 
   private boolean backsUp(WriterIdentity holder) throws Exception {
@@ -176,10 +180,11 @@ final class TakeoverTimeoutTest {
       throws Exception {
     WriterSettings settings =
         new WriterSettings(1, 3_000, 1, 1, Duration.ofHours(1), Clock.fixed(now, ZoneOffset.UTC));
-    return Repository.openOrCreate(store).openWriter(Histories.CLUSTER, holder, timeout, settings);
+    return Writers.open(
+        Repository.openOrCreate(store), Histories.CLUSTER, holder, timeout, settings);
   }
 
   private RepositoryDescription.LineageDescription describe() throws Exception {
-    return Repository.open(store).describe().lineages().get(0);
+    return RepositoryDescriber.describe(Repository.open(store)).lineages().get(0);
   }
 }

@@ -136,11 +136,11 @@ final class TrueHistory {
   }
 
   static RepositoryWriter writer(ObjectStore store, ContentCipher keys) throws IOException {
-    return Repository.openOrCreate(store, keys)
-        .openWriter(
-            Histories.CLUSTER,
-            Histories.HOLDER,
-            TakeoverTimeout.WHEN_SILENT,
-            Histories.SMALL_PARTS);
+    return Writers.open(
+        Repository.openOrCreate(store, keys),
+        Histories.CLUSTER,
+        Histories.HOLDER,
+        TakeoverTimeout.WHEN_SILENT,
+        Histories.SMALL_PARTS);
   }
 }

@@ -9,12 +9,14 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.lineage.LineageDrop;
 import io.lodestone.repository.maintenance.UpgradeFormat;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.ballot.BallotStore;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.repository.storage.RepositoryRoot;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
@@ -61,12 +63,13 @@ final class UpgradedFormatTest {
   @BeforeEach
   void upgrade() throws IOException {
     repository = Repository.openOrCreate(store);
-    assertThat(repository.upgradeFormat()).isTrue();
+    assertThat(repository.root().announceNotices()).isTrue();
   }
 
   private RepositoryWriter open(WriterIdentity holder, TakeoverTimeout timeout, Duration heartbeat)
       throws IOException {
-    return repository.openWriter(
+    return Writers.open(
+        repository,
         Histories.CLUSTER,
         holder,
         timeout,
@@ -110,7 +113,8 @@ final class UpgradedFormatTest {
       try (RepositoryWriter other = open(OTHER, TakeoverTimeout.FORCED, Duration.ofHours(1))) {
         idle(other, 20);
       }
-      repository.compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+      LogCompactor.compact(
+          repository, Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
       assertThat(store.size(next)).isEmpty();
 
       assertThatThrownBy(() -> idle(paused, 1)).isInstanceOf(FencedException.class);
@@ -128,7 +132,8 @@ final class UpgradedFormatTest {
       try (RepositoryWriter other = open(OTHER, TakeoverTimeout.FORCED, Duration.ofHours(1))) {
         idle(other, 20);
       }
-      repository.compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+      LogCompactor.compact(
+          repository, Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
       assertThat(store.size(next)).isEmpty();
 
       assertThatThrownBy(() -> idle(paused, 1)).isInstanceOf(FencedException.class);
@@ -141,7 +146,7 @@ final class UpgradedFormatTest {
     Histories.write(plain, Histories.some(1), 10);
     plain.delete(RepositoryRoot.NAME);
 
-    assertThat(Repository.openOrCreate(plain).isUpgraded()).isFalse();
+    assertThat(Repository.openOrCreate(plain).root().requiresNotices()).isFalse();
   }
 
   @Test
@@ -149,7 +154,8 @@ final class UpgradedFormatTest {
     try (RepositoryWriter writer = start(Duration.ofHours(1))) {
       TakeoverNotices.leave(log, 1);
       idle(writer, 2);
-      assertThat(repository.tail(Histories.LINEAGE).orElseThrow().at()).isEqualTo(now.get());
+      assertThat(LogTail.read(repository.log(Histories.LINEAGE)).orElseThrow().at())
+          .isEqualTo(now.get());
     }
   }
 
@@ -160,7 +166,8 @@ final class UpgradedFormatTest {
       now.set(NOON.plusSeconds(64));
       assertThatThrownBy(() -> open(OTHER, TakeoverTimeout.WHEN_SILENT, Duration.ofHours(1)))
           .isInstanceOf(RepositoryHeldException.class);
-      assertThatThrownBy(() -> repository.requireDroppable(Histories.LINEAGE, clock))
+      assertThatThrownBy(
+              () -> LineageDrop.requireDead(repository.log(Histories.LINEAGE), clock.instant()))
           .hasMessageContaining("is being written");
 
       now.set(NOON.plusSeconds(65));
@@ -191,15 +198,15 @@ final class UpgradedFormatTest {
     store.delete(RepositoryRoot.NAME);
     store.delete("features/notices"); // as in a repository that an earlier build has upgraded
 
-    assertThat(Repository.openOrCreate(store).isUpgraded()).isTrue();
+    assertThat(Repository.openOrCreate(store).root().requiresNotices()).isTrue();
   }
 
   @Test
   void leavesRepositoryWithBallotsUnchanged() throws Exception {
     Repository withBallots = Repository.openOrCreate(new BallotStore(new MemoryObjectStore()));
 
-    assertThat(withBallots.upgradeFormat()).isFalse();
-    assertThat(withBallots.isUpgraded()).isFalse();
+    assertThat(withBallots.root().announceNotices()).isFalse();
+    assertThat(withBallots.root().requiresNotices()).isFalse();
     assertThat(new UpgradeFormat(withBallots).run(Consent.NONE).shortfalls()).hasSize(1);
   }
 }

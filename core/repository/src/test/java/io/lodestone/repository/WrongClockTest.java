@@ -9,6 +9,8 @@ import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
@@ -72,7 +74,8 @@ final class WrongClockTest {
   private void expire(Instant now) throws IOException {
     Repository repository = Repository.open(store);
     ExpiryReport unused =
-        repository.expire(repository.planExpiry(Histories.LINEAGE, TWO_DAYS, now));
+        Expiry.run(
+            repository, new ExpiryPlanner(repository.log(Histories.LINEAGE)).plan(TWO_DAYS, now));
   }
 
   private boolean restores(long wanted) throws Exception {

@@ -6,6 +6,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.LogCompactor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,8 @@ final class BackupTimings {
     try (Repository repository = scene.setup.open(BreadthScene.REPOSITORY)) {
       System.out.println(
           "# "
-              + repository.compact(
+              + LogCompactor.compact(
+                  repository,
                   repository.lineages().get(0),
                   new CompactionLevels(windows, CompactionLevels.DEFAULT.groupBytes()),
                   WriterSettings.DEFAULT));

@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.RateLimiter;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdRelease;
@@ -113,14 +114,15 @@ public final class BaseBench {
       }
       try (Repository repository = setup.open("large")) {
         Lineage lineage = repository.lineages().get(0);
-        Optional<Instant> before = repository.newestBase(lineage);
+        Optional<Instant> before = LogTail.newestBase(repository.log(lineage));
         RateLimiter looks = RateLimiter.create(0.2);
         setup.etcd.etcdctl("user", "add", "ann:secret");
         observe(
             "a change of users",
             agent,
             writer,
-            () -> looks.tryAcquire() && !repository.newestBase(lineage).equals(before));
+            () ->
+                looks.tryAcquire() && !LogTail.newestBase(repository.log(lineage)).equals(before));
       }
     }
     LocalTime due = LocalTime.now(ZoneOffset.UTC).plusSeconds(35);

@@ -7,6 +7,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.FreePorts;
@@ -108,13 +109,14 @@ final class BreadthScene {
 
   private boolean isStored(long revision) throws IOException {
     try (Repository repository = setup.open(REPOSITORY)) {
-      return repository.source(repository.lineages().get(0)).plan().revision() >= revision;
+      return new RepositorySource(repository, repository.lineages().get(0)).plan().revision()
+          >= revision;
     }
   }
 
   private ResumePosition position() throws IOException {
     try (Repository repository = setup.open(REPOSITORY)) {
-      return repository.lastPosition(repository.lineages().get(0)).orElseThrow();
+      return ResumePosition.last(repository.log(repository.lineages().get(0))).orElseThrow();
     }
   }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.SpanName;
@@ -96,8 +97,8 @@ public final class DeleteMarkersBench {
       names = log.names();
       long first = appendSpans(log);
       // A claim moves the heartbeat past the spans, where an agent's would be.
-      repository
-          .openWriter(
+      Writers.open(
+              repository,
               repository.lineages().get(0).clusterId(),
               WriterIdentity.here("bench"),
               TakeoverTimeout.FORCED,

@@ -8,6 +8,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -61,7 +62,8 @@ public final class DeletionBench {
     try (Repository first = setup.open("first");
         Repository repository = setup.open("day");
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 first.lineages().get(0).clusterId(),
                 WriterIdentity.here("bench"),
                 TakeoverTimeout.FORCED,

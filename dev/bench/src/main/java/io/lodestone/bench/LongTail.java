@@ -7,6 +7,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.RevisionRecord;
@@ -64,7 +65,8 @@ final class LongTail {
   void writeTo(String address) throws IOException, InterruptedException {
     try (Repository repository = Repository.openOrCreate(ObjectStores.open(address));
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 CLUSTER,
                 new WriterIdentity("bench", "here", ProcessHandle.current().pid()),
                 TakeoverTimeout.FORCED,

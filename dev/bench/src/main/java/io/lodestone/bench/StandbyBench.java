@@ -265,7 +265,7 @@ public final class StandbyBench {
     List<Lineage> lineages = repository.get().lineages();
     return lineages.isEmpty()
         ? 0
-        : repository.get().tail(lineages.get(0)).map(LogTail::revision).orElse(0L);
+        : LogTail.read(repository.get().log(lineages.get(0))).map(LogTail::revision).orElse(0L);
   }
 
   private static void await(ChildProcess process, Callable<Boolean> ready) throws Exception {

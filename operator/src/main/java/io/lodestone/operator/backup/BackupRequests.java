@@ -10,6 +10,7 @@ import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.maintenance.AcceptFindings;
 import io.lodestone.repository.maintenance.UnmarkRevision;
@@ -83,7 +84,8 @@ final class BackupRequests {
       throws IOException, InterruptedException {
     try (ObjectStore store = settings.open()) {
       Repository repository = Repository.open(store, settings.cipher());
-      Lineage lineage = repository.resolver(Clock.systemUTC()).naming(request.lineage()).current();
+      Lineage lineage =
+          new LineageResolver(repository, Clock.systemUTC()).naming(request.lineage()).current();
       if (request.action().equals(UNMARK)) {
         UnmarkRevision.of(repository, lineage, request.revision().orElseThrow())
             .run(Consent.NONE)

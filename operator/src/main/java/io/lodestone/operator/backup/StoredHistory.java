@@ -8,7 +8,9 @@ import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -23,8 +25,8 @@ record StoredHistory(
     try (ObjectStore store = settings.open()) {
       Repository repository = Repository.open(store, settings.cipher());
       return new StoredHistory(
-          repository.describe(lineage),
-          repository.lastProof(lineage),
+          RepositoryDescriber.describe(repository, lineage),
+          new DrillProofs(repository.log(lineage)).last(),
           BackupStatus.recentIncidents(repository, lineage, Instant.now()));
     }
   }

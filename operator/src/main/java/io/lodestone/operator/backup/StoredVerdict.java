@@ -3,6 +3,7 @@ package io.lodestone.operator.backup;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupJudge;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
@@ -41,7 +42,7 @@ record StoredVerdict(BackupJudge judge, BackupVerdict audited) {
                       repository.cipher().requiresAuthentication()));
       return new StoredVerdict(
           BackupJudge.read(repository, lineage, seen, ClusterValues.limits(settings), clock),
-          repository.audit(lineage, clock).run());
+          new BackupAudit(repository, lineage, clock).run());
     }
   }
 

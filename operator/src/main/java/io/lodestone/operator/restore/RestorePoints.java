@@ -16,6 +16,7 @@ import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.remedy.RepositoryRemedy;
@@ -148,8 +149,8 @@ record RestorePoints(Optional<String> lineage, RecoveryTarget target, EtcdRestor
   private static Optional<LogTail> newestEnd(Repository repository, Lineage source)
       throws IOException {
     List<LogTail> ends = new ArrayList<>();
-    for (Lineage inUse : repository.successions().inUse(source)) {
-      repository.tail(inUse).ifPresent(ends::add);
+    for (Lineage inUse : new Successions(repository).inUse(source)) {
+      LogTail.read(repository.log(inUse)).ifPresent(ends::add);
     }
     return ends.stream().max(Comparator.comparing(LogTail::at));
   }

@@ -6,10 +6,13 @@ import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.restore.archive.ImportReport.Outcome;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -54,7 +57,7 @@ final class ImportedLineages {
   static ImportedLineages read(Repository repository, WriterSettings settings) throws IOException {
     ImportedLineages found = new ImportedLineages(repository, settings);
     for (Lineage lineage : repository.lineages()) {
-      List<BaseDescription> bases = repository.describe(lineage).bases();
+      List<BaseDescription> bases = RepositoryDescriber.describe(repository, lineage).bases();
       if (bases.isEmpty()) {
         found.empty.add(lineage);
       } else if (bases.stream().allMatch(base -> base.origin().equals(StreamOrigin.UNKNOWN))) {
@@ -88,7 +91,8 @@ final class ImportedLineages {
     candidates.sort(Comparator.comparing(lineage -> nearest(lineage, revision) != revision));
     for (Lineage lineage : candidates) {
       long other = nearest(lineage, revision);
-      try (RevisionStream stored = repository.source(lineage).at(other).openAtBase(Reason.INITIAL);
+      try (RevisionStream stored =
+              new RepositorySource(repository, lineage).at(other).openAtBase(Reason.INITIAL);
           RevisionStream read =
               new SnapshotFileSource(snapshot.file())
                   .named(snapshot.name())
@@ -156,7 +160,8 @@ final class ImportedLineages {
     try (RevisionStream stream =
             new SnapshotFileSource(snapshot.file()).named(snapshot.name()).openAtBase(reason);
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 lineage.clusterId(),
                 WriterIdentity.here("import-" + ProcessHandle.current().pid()),
                 TakeoverTimeout.WHEN_SILENT,

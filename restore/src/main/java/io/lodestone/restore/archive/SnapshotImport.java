@@ -11,6 +11,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.storage.LockRenewal;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -182,7 +183,7 @@ public final class SnapshotImport {
     }
     // Also where nothing was added, so that a second run completes one that was interrupted.
     for (Lineage lineage : done.stream().map(ImportReport.Snapshot::lineage).distinct().toList()) {
-      repository.renewLocks(lineage);
+      new LockRenewal(repository.log(lineage)).run();
     }
     return done;
   }

@@ -6,6 +6,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.controlplane.ApiServer;
 import io.lodestone.settings.InvalidConfigException;
@@ -63,7 +64,7 @@ public record Rehearsal(
           "name the kube-apiserver of your cluster's release");
     }
     Stopwatch elapsed = Stopwatch.createStarted();
-    RepositorySource source = repository.source(lineage);
+    RepositorySource source = new RepositorySource(repository, lineage);
     List<RehearsalCheck> checks = new ArrayList<>();
     try (SelfCleaningDirectory scratch = SelfCleaningDirectory.in(parent, "rehearsal")) {
       steps.accept("checking the kept files");
@@ -91,13 +92,14 @@ public record Rehearsal(
       }
       Outcome outcome =
           new Outcome(lineage, drill.transfer().revision(), elapsed.elapsed(), List.copyOf(checks));
-      repository.recordRehearsal(
-          lineage,
-          new RehearsalRecord(
-              clock.instant(),
-              outcome.revision(),
-              outcome.names(RehearsalCheck.Result.FAILED),
-              outcome.names(RehearsalCheck.Result.SKIPPED)));
+      new CheckResults(repository.log(lineage))
+          .setRehearsal(
+              new RehearsalRecord(
+                  clock.instant(),
+                  outcome.revision(),
+                  outcome.names(RehearsalCheck.Result.FAILED),
+                  outcome.names(RehearsalCheck.Result.SKIPPED)),
+              repository.warnings());
       return outcome;
     }
   }

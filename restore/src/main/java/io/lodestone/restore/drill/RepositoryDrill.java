@@ -11,6 +11,7 @@ import io.lodestone.api.Target;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
@@ -21,9 +22,12 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.SourceMismatches;
 import io.lodestone.repository.SourceMismatches.Mismatch;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.revisions.PrefetchedStream;
@@ -142,7 +146,7 @@ public final class RepositoryDrill {
 
   /** Restores the newest point of a lineage. */
   public Outcome run(Lineage lineage) throws IOException, InterruptedException {
-    return run(repository.source(lineage));
+    return run(new RepositorySource(repository, lineage));
   }
 
   /**
@@ -202,9 +206,10 @@ public final class RepositoryDrill {
       return drill(source.withoutDetours(), further);
     } catch (LodestoneException e) {
       Damage damage = Damage.orRethrow(e);
-      repository.recordDamage(source.lineage(), damage);
-      long newest = repository.tail(source.lineage()).map(LogTail::revision).orElse(0L);
-      if (repository.verdict(source.lineage()).damage().stream()
+      repository.damage().record(repository.log(source.lineage()), damage);
+      long newest =
+          LogTail.read(repository.log(source.lineage())).map(LogTail::revision).orElse(0L);
+      if (BackupVerdict.read(repository, source.lineage()).damage().stream()
           .anyMatch(known -> known.object().equals(damage.object()))) {
         fail(source, source.until().orElse(newest), damage.message());
       }
@@ -222,7 +227,8 @@ public final class RepositoryDrill {
         source.at(plan.revision()).readingAhead(0).openAtBase(Reason.INITIAL)) {
       members = RecordedMembers.read(base, reported);
     }
-    Optional<SourceHash> captured = repository.newestSourceHash(plan);
+    Optional<SourceHash> captured =
+        new SourceHashes(repository.log(plan.lineage())).newestComparable(plan);
     Optional<LiveKeysDigest> keys = sourceKeys.digest(source.lineage(), plan.revision());
     try (ScratchDirectory work = ScratchDirectory.create(parent, "drill");
         RevisionStream stream =
@@ -244,8 +250,7 @@ public final class RepositoryDrill {
               .withViolations(
                   source.until().isPresent() ? List.of() : checkMembers(members, reported));
       Optional<Mismatch> earlier =
-          repository
-              .sourceMismatches(plan.lineage())
+          new SourceMismatches(repository.log(plan.lineage()))
               .open()
               .filter(one -> one.revision() <= plan.revision());
       if (report.proved() && earlier.isPresent()) {
@@ -273,7 +278,7 @@ public final class RepositoryDrill {
   private List<String> checkResolved(Mismatch earlier, RestorePlan plan, DrillReport report)
       throws IOException {
     return report.agreesWithSourceSince(earlier.revision())
-            || repository.sourceMismatches(plan.lineage()).isReplacedIn(plan, earlier)
+            || new SourceMismatches(repository.log(plan.lineage())).isReplacedIn(plan, earlier)
         ? List.of()
         : List.of(
             "an earlier drill found that the data of revision "
@@ -291,7 +296,7 @@ public final class RepositoryDrill {
       OptionalWrites.tryWrite(
           "the difference from the source",
           LOG::warn,
-          () -> repository.sourceMismatches(plan.lineage()).add(found));
+          () -> new SourceMismatches(repository.log(plan.lineage())).add(found));
     }
   }
 
@@ -300,9 +305,10 @@ public final class RepositoryDrill {
     DrillProof proof = proof(report, plan.bytes());
     try {
       if (resolved.isPresent()) {
-        repository.sourceMismatches(plan.lineage()).clear(resolved.get());
+        new SourceMismatches(repository.log(plan.lineage())).clear(resolved.get());
       }
-      repository.prove(plan.lineage(), proof, report.transfer().completeAt());
+      new DrillProofs(repository.log(plan.lineage()))
+          .recordPass(proof, report.transfer().completeAt());
     } catch (RefusedStoreException | IOException e) {
       if (refusals.isEmpty()) {
         throw e;
@@ -335,7 +341,7 @@ public final class RepositoryDrill {
 
   private void requireMajority(Lineage lineage, long revision) throws IOException {
     Optional<MemberChecks.Doubt> doubt =
-        repository.memberChecks(lineage).doubt(OptionalLong.of(revision));
+        new MemberChecks(repository.log(lineage)).doubt(OptionalLong.of(revision));
     if (doubt.isPresent()) {
       throw new CorruptDataException(
           "revision " + revision + " cannot be proved: " + doubt.get().text(),
@@ -344,7 +350,8 @@ public final class RepositoryDrill {
   }
 
   private void fail(RepositorySource source, long revision, String reason) {
-    repository.recordFailedDrill(source.lineage(), revision, reason, Clock.systemUTC());
+    new DrillProofs(repository.log(source.lineage()))
+        .recordFailure(revision, reason, Clock.systemUTC(), repository.warnings());
   }
 
   private static DrillProof proof(DrillReport report, long bytes) throws IOException {

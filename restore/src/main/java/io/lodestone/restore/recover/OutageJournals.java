@@ -8,6 +8,7 @@ import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.journal.Journal;
@@ -91,7 +92,7 @@ public final class OutageJournals implements AutoCloseable {
       throws IOException, InterruptedException {
     List<Found> found = new ArrayList<>();
     List<JournalLocation> recorded =
-        JournalLocation.read(source.repository().source(lineage).notes());
+        JournalLocation.read(new RepositorySource(source.repository(), lineage).notes());
     for (OutageJournalHost.Folder folder : host.findOutageJournals(recorded)) {
       folder
           .problem()

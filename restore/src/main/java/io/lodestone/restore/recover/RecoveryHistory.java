@@ -9,6 +9,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.Succession.Cause;
 import io.lodestone.repository.Successions;
 import io.lodestone.restore.machine.kubeadm.LostNodes;
@@ -71,8 +72,8 @@ public final class RecoveryHistory {
   /** Returns the highest revision that clients are known to have seen; 0 if that is unknown. */
   long highestRevision(Optional<RecoveryPlan> undone) {
     return read(repository ->
-            repository
-                .source(undone.isPresent() ? lineageOf(undone.get()) : access.current())
+            new RepositorySource(
+                    repository, undone.isPresent() ? lineageOf(undone.get()) : access.current())
                 .usedRevisions()
                 .highest())
         .orElse(0L);
@@ -82,7 +83,7 @@ public final class RecoveryHistory {
   boolean hasLaterThan(RecoveryPlan plan) {
     long own = plan.cluster().clusterId().value();
     return read(repository ->
-            repository.successions().hasStartAbove(lineageOf(plan), own, plan.newRevision()))
+            new Successions(repository).hasStartAbove(lineageOf(plan), own, plan.newRevision()))
         .orElse(false);
   }
 
@@ -90,8 +91,7 @@ public final class RecoveryHistory {
   boolean hasWriter(RecoveryPlan plan, Instant now) {
     return read(repository -> {
           for (Lineage lineage : inUse(repository, plan)) {
-            if (repository
-                .tail(lineage)
+            if (LogTail.read(repository.log(lineage))
                 .flatMap(LogTail::writer)
                 .filter(writer -> !writer.released() && writer.age(now).compareTo(RECENT) < 0)
                 .isPresent()) {
@@ -111,8 +111,7 @@ public final class RecoveryHistory {
     Repository repository = access.repository();
     List<Map.Entry<Long, LogTail>> ends = new ArrayList<>();
     for (Lineage lineage : inUse(repository, plan)) {
-      repository
-          .tail(lineage)
+      LogTail.read(repository.log(lineage))
           .filter(tail -> tail.revision() < plan.newRevision())
           .ifPresent(tail -> ends.add(Map.entry(lineage.clusterId(), tail)));
     }
@@ -122,7 +121,7 @@ public final class RecoveryHistory {
   /** The lineages that a plan's cluster replaces, and its own once that has begun. */
   private Set<Lineage> inUse(Repository repository, RecoveryPlan plan) throws IOException {
     Lineage source = lineageOf(plan);
-    Set<Lineage> lineages = new LinkedHashSet<>(repository.successions().inUse(source));
+    Set<Lineage> lineages = new LinkedHashSet<>(new Successions(repository).inUse(source));
     repository.newest(source.clusterId()).ifPresent(lineages::add);
     repository.newest(plan.cluster().clusterId().value()).ifPresent(lineages::add);
     return lineages;
@@ -130,8 +129,7 @@ public final class RecoveryHistory {
 
   /** Returns the lineage whose cluster a plan has replaced. */
   Optional<Lineage> replacedBy(RecoveryPlan plan) {
-    return read(repository ->
-            repository.successions().replacedBy(plan.cluster().clusterId().value()))
+    return read(repository -> new Successions(repository).replacedBy(plan.cluster().clusterId().value()))
         .flatMap(found -> found);
   }
 
@@ -159,13 +157,10 @@ public final class RecoveryHistory {
           Lineage lineage = lineageOf(plan);
           if (plan.point().lineage().isPresent()) {
             // A store, or a copy, has no succession. Its agent recognizes it by this note.
-            access
-                .repository()
+            new Successions(access.repository())
                 .recordRestore(lineage, plan.point().revision(), Clock.fixed(now, ZoneOffset.UTC));
           }
-          access
-              .repository()
-              .source(lineage)
+          new RepositorySource(access.repository(), lineage)
               .recordStart(
                   new ClusterStart(lineage, plan.point().revision(), plan.newRevision()), warnings);
         });
@@ -181,9 +176,7 @@ public final class RecoveryHistory {
         "the recovery",
         warnings,
         () ->
-            access
-                .repository()
-                .successions()
+            new Successions(access.repository())
                 .record(
                     new Successions.NewCluster(
                         plan.undoes().isPresent() ? Cause.UNDO : Cause.RECOVERY,
@@ -203,9 +196,7 @@ public final class RecoveryHistory {
         "the undo",
         warnings,
         () ->
-            access
-                .repository()
-                .successions()
+            new Successions(access.repository())
                 .recordReturn(undone.cluster().clusterId().value(), clusterId.value(), now));
   }
 

@@ -9,6 +9,7 @@ import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.client.HostLookup;
 import io.lodestone.etcdfile.member.BackendQuota;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.LaterLineages;
@@ -25,14 +26,17 @@ import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.RestoreSize;
 import io.lodestone.repository.RollbackCheck;
 import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.V2Note;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -170,14 +174,14 @@ public final class RepositoryRecoverySource extends RecoverySource {
   }
 
   public LineageResolver resolver() throws IOException {
-    return repository().resolver(clock).naming(lineage);
+    return new LineageResolver(repository(), clock).naming(lineage);
   }
 
   /** Returns the lineage in use, or the named one; empty if there is no such single lineage. */
   Optional<Lineage> currentLineage() throws IOException {
     Repository quiet = repository().warningTo(repeated -> {});
     try {
-      return Optional.of(quiet.resolver(clock).naming(lineage).current());
+      return Optional.of(new LineageResolver(quiet, clock).naming(lineage).current());
     } catch (UnreachableStoreException e) {
       throw e;
     } catch (LodestoneException e) {
@@ -188,18 +192,18 @@ public final class RepositoryRecoverySource extends RecoverySource {
   /** Claims a lineage whose agent is silent. */
   RepositoryWriter openWriter(Lineage claimed) throws IOException {
     WriterSettings usual = WriterSettings.DEFAULT;
-    return repository()
-        .openWriter(
-            claimed.clusterId(),
-            WriterIdentity.ofRecovery(),
-            TakeoverTimeout.WHEN_SILENT,
-            new WriterSettings(
-                usual.partBytes(),
-                usual.frameBytes(),
-                usual.compressionLevel(),
-                usual.uploads(),
-                usual.heartbeatEvery(),
-                clock));
+    return Writers.open(
+        repository(),
+        claimed.clusterId(),
+        WriterIdentity.ofRecovery(),
+        TakeoverTimeout.WHEN_SILENT,
+        new WriterSettings(
+            usual.partBytes(),
+            usual.frameBytes(),
+            usual.compressionLevel(),
+            usual.uploads(),
+            usual.heartbeatEvery(),
+            clock));
   }
 
   @Override
@@ -218,7 +222,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
 
   @Override
   public boolean omitsV2Keys(RecoveryPlan.Point point) throws IOException {
-    return V2Note.read(repository().source(lineageOf(point)).notes()).hasKeys();
+    return V2Note.read(new RepositorySource(repository(), lineageOf(point)).notes()).hasKeys();
   }
 
   public Optional<SeenEntry> entrySeenBy(Machine machine) throws IOException {
@@ -227,7 +231,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
   }
 
   public RollbackCheck rollbackCheck() throws IOException {
-    return repository().rollbackCheck(clock);
+    return new RollbackCheck(repository(), clock);
   }
 
   @Override
@@ -253,12 +257,12 @@ public final class RepositoryRecoverySource extends RecoverySource {
 
   @Override
   Offer offerAgain(RecoveryPlan.Point point) throws IOException {
-    long highest = repository().source(lineageOf(point)).usedRevisions().highest();
+    long highest = new RepositorySource(repository(), lineageOf(point)).usedRevisions().highest();
     return new Offer(recount(point), Math.max(point.revision(), highest));
   }
 
   Offer offerEndOf(Lineage ended) throws IOException, InterruptedException {
-    return offer(repository().source(ended), RecoveryTarget.NEWEST);
+    return offer(new RepositorySource(repository(), ended), RecoveryTarget.NEWEST);
   }
 
   public static Lineage lineageOf(RecoveryPlan.Point point) {
@@ -268,7 +272,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
   private Offer offer(RepositorySource chosen, RecoveryTarget target)
       throws IOException, InterruptedException {
     long revision = chosen.revision();
-    Optional<LogTail> tail = repository().tail(chosen.lineage());
+    Optional<LogTail> tail = LogTail.read(repository().log(chosen.lineage()));
     Instant end = tail.map(LogTail::at).orElseGet(clock::instant);
     long lost = Math.max(0, tail.map(LogTail::revision).orElse(0L) - revision);
     Instant stateAt =
@@ -297,13 +301,13 @@ public final class RepositoryRecoverySource extends RecoverySource {
   @Override
   DeletedNodes deletedNodes(RecoveryPlan.Point point, Path spoolDirectory) {
     return name ->
-        DeletedNodes.in(repository().contents(lineageOf(point), spoolDirectory)).find(name);
+        DeletedNodes.in(new BackupContents(repository(), lineageOf(point), spoolDirectory))
+            .find(name);
   }
 
   @Override
   public RecoveryPlan.Point recount(RecoveryPlan.Point point) throws IOException {
-    return repository()
-        .tail(lineageOf(point))
+    return LogTail.read(repository().log(lineageOf(point)))
         .filter(tail -> tail.revision() > point.revision() + point.lostRevisions())
         .map(
             tail ->
@@ -347,16 +351,16 @@ public final class RepositoryRecoverySource extends RecoverySource {
   @Override
   public RecordedMembers members(RecoveryPlan.Point point)
       throws IOException, InterruptedException {
-    return RecordedMembers.newest(repository().source(lineageOf(point)));
+    return RecordedMembers.newest(new RepositorySource(repository(), lineageOf(point)));
   }
 
   @Override
   List<MemberList.Entry> laterMembers(RecoveryPlan.Point point) throws IOException {
     List<MemberList.Entry> members = new ArrayList<>();
     if (repository().lineages().size() > 1) {
-      for (Lineage inUse : repository().successions().inUse(lineageOf(point))) {
+      for (Lineage inUse : new Successions(repository()).inUse(lineageOf(point))) {
         if (!inUse.equals(lineageOf(point))) {
-          RecordedMembers.lastReported(repository().source(inUse))
+          RecordedMembers.lastReported(new RepositorySource(repository(), inUse))
               .ifPresent(list -> members.addAll(list.members()));
         }
       }
@@ -376,7 +380,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
       Optional<Lineage> chosen =
           point.isPresent() ? Optional.of(lineageOf(point.get())) : currentLineage();
       if (chosen.isPresent()) {
-        RecordedMembers.lastReported(repository().source(chosen.get()))
+        RecordedMembers.lastReported(new RepositorySource(repository(), chosen.get()))
             .ifPresent(list -> members.addAll(list.members()));
       }
       if (point.isPresent()) {
@@ -395,7 +399,8 @@ public final class RepositoryRecoverySource extends RecoverySource {
 
   @Override
   long estimateDatabaseBytes(RecoveryPlan.Point point) throws IOException {
-    RestoreSize size = repository().source(lineageOf(point)).at(point.revision()).estimateSize();
+    RestoreSize size =
+        new RepositorySource(repository(), lineageOf(point)).at(point.revision()).estimateSize();
     return BackendQuota.estimateDatabaseBytes(size.rows(), size.bytes());
   }
 
@@ -472,7 +477,10 @@ public final class RepositoryRecoverySource extends RecoverySource {
     List<String> names = new ArrayList<>();
     try {
       for (Lineage one : current.isPresent() ? List.of(current.get()) : repository().lineages()) {
-        repository().owner(one).aliases().forEach(alias -> alias.name().ifPresent(names::add));
+        new OwnerRecords(repository().origins())
+            .read(one)
+            .aliases()
+            .forEach(alias -> alias.name().ifPresent(names::add));
       }
     } catch (CorruptDataException | TruncatedDataException e) {
       listener.warning("cannot read whose backup this is: " + e.getMessage());
@@ -493,8 +501,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
         highest =
             Math.max(
                 highest,
-                repository()
-                    .tail(one)
+                LogTail.read(repository().log(one))
                     .filter(tail -> tail.at().isAfter(time))
                     .map(LogTail::revision)
                     .orElse(0L));
@@ -510,7 +517,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
 
   @Override
   Optional<RecoveryRecords> records() throws IOException {
-    return Optional.of(repository().recoveries());
+    return Optional.of(new RecoveryRecords(repository()));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.SeenEntry;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.plan.RecoveryPlan;
@@ -151,9 +152,7 @@ final class RepairBackup implements AutoCloseable {
           listener.repairNotRecorded(note);
         },
         () ->
-            source()
-                .repository()
-                .source(source().resolver().current())
+            new RepositorySource(source().repository(), source().resolver().current())
                 .notes()
                 .append(RepairNote.SERIES, note));
   }

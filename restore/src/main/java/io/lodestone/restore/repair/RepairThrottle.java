@@ -7,6 +7,7 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.repair.Refusals.Outcome;
 import io.lodestone.restore.repair.Refusals.Reason;
@@ -119,21 +120,16 @@ final class RepairThrottle {
   private boolean isRecorded(RepairNote note, Lineage lineage) {
     Instant lastStart = site.journal().seen().map(RepairJournal.Seen::at).orElse(Instant.EPOCH);
     try {
-      return backup
-          .source()
-          .repository()
-          .source(lineage)
-          .notes()
-          .newest(RepairNote.SERIES, RepairNote.class, NOTES_SEARCHED)
-          .stream()
-          .filter(
-              old ->
-                  old.at().isAfter(lastStart)
-                      && Duration.between(old.at(), note.at()).toDays() == 0)
-          .map(RepairNote::text)
-          .filter(text -> text.startsWith(site.note("").text()))
-          .map(Refusals::withoutNumbers)
-          .anyMatch(Refusals.withoutNumbers(note.text())::equals);
+      return new RepositorySource(backup.source().repository(), lineage)
+          .notes().newest(RepairNote.SERIES, RepairNote.class, NOTES_SEARCHED).stream()
+              .filter(
+                  old ->
+                      old.at().isAfter(lastStart)
+                          && Duration.between(old.at(), note.at()).toDays() == 0)
+              .map(RepairNote::text)
+              .filter(text -> text.startsWith(site.note("").text()))
+              .map(Refusals::withoutNumbers)
+              .anyMatch(Refusals.withoutNumbers(note.text())::equals);
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       listener.warning("cannot read earlier reports: " + FailureText.of(e));
       return false;

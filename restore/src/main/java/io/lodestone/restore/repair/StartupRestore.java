@@ -105,7 +105,7 @@ record StartupRestore(RepairFindings found, RepairListener listener) {
     }
     RepositoryRecoverySource source = found.backup().source();
     Lineage lineage = newest.get().lineage();
-    Successions successions = source.repository().successions();
+    Successions successions = new Successions(source.repository());
     boolean replaced =
         successions.hasStartAbove(
             lineage,
@@ -118,7 +118,7 @@ record StartupRestore(RepairFindings found, RepairListener listener) {
       throw RepairFindings.doubt(
           "the repository records a later recovery or migration of the cluster");
     }
-    if (source.repository().verdict(lineage).has(BackupVerdict.Kind.SOURCE_FENCED)) {
+    if (BackupVerdict.read(source.repository(), lineage).has(BackupVerdict.Kind.SOURCE_FENCED)) {
       throw RepairFindings.doubt("a migration has fenced the cluster");
     }
     if (!source.recount(newest.get().point()).equals(newest.get().point())) {

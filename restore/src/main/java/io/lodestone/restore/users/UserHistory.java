@@ -6,6 +6,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.keys.KeyServiceUnavailableException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
@@ -68,7 +69,7 @@ public final class UserHistory {
     }
     RecordedUsers then;
     try {
-      then = read(repository.source(lineage).at(revision));
+      then = read(new RepositorySource(repository, lineage).at(revision));
     } catch (LodestoneException e) {
       requireLasting(e);
       return Passwords.NONE; // A restore fails there too, and says why. A plan needs no contents.
@@ -85,7 +86,7 @@ public final class UserHistory {
     Repository quiet = repository.warningTo(repeated -> {});
     try {
       List<Lineage> heads =
-          quiet.lineages().size() > 1 ? quiet.successions().inUse(lineage) : List.of();
+          quiet.lineages().size() > 1 ? new Successions(quiet).inUse(lineage) : List.of();
       return heads.size() == 1 ? heads.get(0) : lineage;
     } catch (LodestoneException e) {
       requireLasting(e);
@@ -97,7 +98,7 @@ public final class UserHistory {
       Lineage inUse, RecordedUsers then, Consumer<String> warnings)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(read(repository.source(inUse)));
+      return Optional.of(read(new RepositorySource(repository, inUse)));
     } catch (LodestoneException e) {
       requireLasting(e);
       if (!then.users().isEmpty()) {

@@ -10,7 +10,9 @@ import io.lodestone.api.Consent;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
@@ -92,8 +94,10 @@ final class RepositoryOrSnapshotTest {
             .withCredentials(KEYS)
             .withArchives(archive -> archive.unpackingIn(folder));
     try (Repository repository = opener.openToRead()) {
-      assertThat(repository.describe().location()).isEqualTo("s3://bucket/k3s/last.zip");
-      assertThat(repository.source(repository.lineages().get(0)).revision()).isEqualTo(6);
+      assertThat(RepositoryDescriber.describe(repository).location())
+          .isEqualTo("s3://bucket/k3s/last.zip");
+      assertThat(new RepositorySource(repository, repository.lineages().get(0)).revision())
+          .isEqualTo(6);
     }
     assertThat(folder).isEmptyDirectory();
   }

@@ -9,11 +9,14 @@ import io.lodestone.api.Revision;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.restore.archive.ImportReport.Outcome;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StoreImportOptions;
@@ -96,13 +99,12 @@ final class SnapshotImportTest {
         .containsExactly(Outcome.PRESENT, Outcome.PRESENT, Outcome.IMPORTED);
     assertThat(repository.lineages()).hasSize(1);
     RepositorySource monday =
-        repository.resolver(Clock.systemUTC()).toRead(RecoveryTarget.of(MONDAY));
+        new LineageResolver(repository, Clock.systemUTC()).toRead(RecoveryTarget.of(MONDAY));
     assertThat(
-            repository
-                .contents(monday.lineage(), folder)
+            new BackupContents(repository, monday.lineage(), folder)
                 .get(ByteString.copyFromUtf8("gone"), monday.revision()))
         .isPresent();
-    assertThat(repository.verify((objects, bytes) -> {}).problems()).isEmpty();
+    assertThat(RepositoryVerifier.verify(repository, (objects, bytes) -> {}).problems()).isEmpty();
   }
 
   @Test

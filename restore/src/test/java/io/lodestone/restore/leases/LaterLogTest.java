@@ -11,6 +11,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.file.FileObjectStore;
 import io.lodestone.restore.BackupRepository;
@@ -56,8 +57,12 @@ final class LaterLogTest {
   void takesLeaseFromLaterEntry(long recordedAfterRevision) throws Exception {
     try (Repository repository = Repository.openOrCreate(new FileObjectStore(folder));
         RepositoryWriter writer =
-            repository.openWriter(
-                1, WriterIdentity.here("agent"), TakeoverTimeout.FORCED, WriterSettings.DEFAULT)) {
+            Writers.open(
+                repository,
+                1,
+                WriterIdentity.here("agent"),
+                TakeoverTimeout.FORCED,
+                WriterSettings.DEFAULT)) {
       commit(
           writer,
           new BaseStart(new StreamOrigin(1, 1, "3.5.30"), NOON, Reason.INITIAL),
@@ -152,8 +157,12 @@ final class LaterLogTest {
   private void writeTakeovers() throws Exception {
     try (Repository repository = Repository.openOrCreate(new FileObjectStore(folder));
         RepositoryWriter writer =
-            repository.openWriter(
-                1, WriterIdentity.here("agent"), TakeoverTimeout.FORCED, WriterSettings.DEFAULT)) {
+            Writers.open(
+                repository,
+                1,
+                WriterIdentity.here("agent"),
+                TakeoverTimeout.FORCED,
+                WriterSettings.DEFAULT)) {
       commit(
           writer,
           new BaseStart(new StreamOrigin(1, 1, "3.5.30"), NOON, Reason.INITIAL),

@@ -12,6 +12,7 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
@@ -146,7 +147,7 @@ public final class BackupTruth {
     Repository repository = Repository.open(world.bucket);
     Optional<Lineage> lineage = repository.newest(cluster.id);
     Optional<LogTail> tail =
-        lineage.isPresent() ? repository.tail(lineage.get()) : Optional.empty();
+        lineage.isPresent() ? LogTail.read(repository.log(lineage.get())) : Optional.empty();
     if (tail.isEmpty()) {
       return false;
     }
@@ -202,8 +203,8 @@ public final class BackupTruth {
 
   /** A reader's clock is taken to be ahead of every wrong one. */
   private LineageResolver resolver(Repository repository) {
-    return repository.resolver(
-        Clock.fixed(world.simulation.now().plus(Duration.ofDays(1)), ZoneOffset.UTC));
+    return new LineageResolver(
+        repository, Clock.fixed(world.simulation.now().plus(Duration.ofDays(1)), ZoneOffset.UTC));
   }
 
   /** Checks that the finding and "before the last loss" both lead to the data that were lost. */
@@ -226,7 +227,9 @@ public final class BackupTruth {
   }
 
   private boolean reportsLossOf(Backup lost) throws IOException {
-    return Repository.open(world.bucket).verdict(newestBackup().lineage()).findings().stream()
+    return BackupVerdict.read(Repository.open(world.bucket), newestBackup().lineage())
+        .findings()
+        .stream()
         .filter(finding -> finding.kind() == BackupVerdict.Kind.DATA_LOST)
         .anyMatch(finding -> finding.hint().contains("lineage " + lost.lineage()));
   }
@@ -258,7 +261,7 @@ public final class BackupTruth {
   private void checkEarlierLineages(Repository repository, Lineage current) throws IOException {
     Set<Lineage> hidden = new TreeSet<>(ends.keySet());
     hidden.remove(current);
-    repository.successions().before(current).forEach(hidden::remove);
+    new Successions(repository).before(current).forEach(hidden::remove);
     require(hidden.isEmpty(), "status and retention do not see " + hidden);
     Lineage source = sources.get(current.clusterId());
     Optional<String> recorded =

@@ -15,6 +15,7 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.Successions;
+import io.lodestone.repository.retention.Expiry;
 import io.lodestone.restore.recover.SimulatedOperator.Choice;
 import io.lodestone.restore.recover.SimulatedOperator.Invocation;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -218,8 +219,7 @@ public final class EventSequence {
     } else if (!agent.run(
         writes,
         repository ->
-            repository
-                .successions()
+            new Successions(repository)
                 .recordMove(
                     move.from().id, move.to().id, move.from().committed.revision(), agent.now()))) {
       return false;
@@ -435,7 +435,8 @@ public final class EventSequence {
   void restore(BackupTruth.Backup point, List<SimulatedMachine> machines)
       throws IOException, InterruptedException {
     Repository repository = Repository.open(world.bucket(() -> {}));
-    RepositorySource source = repository.source(point.lineage()).at(point.revision());
+    RepositorySource source =
+        new RepositorySource(repository, point.lineage()).at(point.revision());
     if (source.recoveryPoints().findCovering(point.revision()).isEmpty()) {
       return;
     }
@@ -450,11 +451,11 @@ public final class EventSequence {
         world.found(0x1000L + world.nextNumber(), site, ModelData.read(source).continuingAt(first));
     simulation.trace(cause + " of " + point + " as " + cluster + " at " + first);
     Instant now = simulation.now().plus(commandClockError);
-    repository.recordRestore(point.lineage(), point.revision(), Clock.fixed(now, ZoneOffset.UTC));
+    new Successions(repository)
+        .recordRestore(point.lineage(), point.revision(), Clock.fixed(now, ZoneOffset.UTC));
     source.recordStart(
         new ClusterStart(point.lineage(), point.revision(), first), simulation::trace);
-    repository
-        .successions()
+    new Successions(repository)
         .record(
             new Successions.NewCluster(
                 cause, point.lineage(), cluster.id, first, OptionalLong.of(point.revision()), 0),
@@ -470,12 +471,12 @@ public final class EventSequence {
         agent.run(
             chance(25) ? random.nextInt(6) : NO_KILL,
             repository -> {
-              ExpiryReport unusedReport = repository.expire(current, KEEP, agent.clock());
-              PredecessorRetention earlier = repository.predecessors(current);
+              ExpiryReport unusedReport = Expiry.run(repository, current, KEEP, agent.clock());
+              PredecessorRetention earlier = new PredecessorRetention(repository, current);
               for (PredecessorRetention.Predecessor one : earlier.list()) {
                 Optional<ExpiryPlan> plan = earlier.plan(one, KEEP, agent.now());
                 if (plan.isPresent()) {
-                  unusedReport = repository.expire(plan.get());
+                  unusedReport = Expiry.run(repository, plan.get());
                 }
               }
             });

@@ -9,6 +9,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.archive.SnapshotImport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ final class ForgedRecoveryTest {
     ScriptedMachine host = stoppedAfterBackup(KEYSET);
     try (Recovery first = recovery(host);
         Repository keyless = open(ContentCipher.NONE)) {
-      assertThat(keyless.recoveries().propose(1, first.plan().plan())).isTrue();
+      assertThat(new RecoveryRecords(keyless).propose(1, first.plan().plan())).isTrue();
     }
 
     try (Recovery recovery = recovery(host)) {

@@ -13,6 +13,7 @@ import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.journal.Checkpoint;
 import io.lodestone.repository.journal.Journal;
@@ -135,7 +136,7 @@ final class OutageJournalsTest implements RepairListener {
   }
 
   private ResumePosition.End logEnd() throws IOException {
-    return repository.lastPosition(lineage).orElseThrow().end().orElseThrow();
+    return ResumePosition.last(repository.log(lineage)).orElseThrow().end().orElseThrow();
   }
 
   /** Writes a journal with these keys, followed by a lease without keys. */
@@ -250,7 +251,8 @@ final class OutageJournalsTest implements RepairListener {
     assertThat(plannedRevision(recovery())).isEqualTo(2);
     assertThat(warnings).anyMatch(text -> text.contains("belongs to nobody"));
 
-    new JournalLocation(DEFAULT, "nobody").record(repository.source(lineage).notes());
+    new JournalLocation(DEFAULT, "nobody")
+        .record(new RepositorySource(repository, lineage).notes());
 
     assertThat(plannedRevision(recovery())).isEqualTo(7);
   }
@@ -317,7 +319,7 @@ final class OutageJournalsTest implements RepairListener {
   @Test
   void recoversJournalAtRecordedLocationOfAnotherMachine() throws Exception {
     String path = "/srv/spool/lodestone-journal.0123456789abcdef";
-    new JournalLocation(path, "agent").record(repository.source(lineage).notes());
+    new JournalLocation(path, "agent").record(new RepositorySource(repository, lineage).notes());
     journal(path, logEnd(), 10, 1 << 20);
     assertThat(host.machine.list(path)).contains("000000001.journal");
     loseData();

@@ -15,17 +15,20 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.MemberDataCheck;
 import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.SeenEntry;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.archive.SnapshotImport;
@@ -452,7 +455,8 @@ final class RecoveryTest {
         Repository repository = openBackup();
         RevisionStream base = new SnapshotFileSource(snapshot).openAtBase(Reason.INITIAL);
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 cluster.clusterId().value(),
                 WriterIdentity.here("test"),
                 TakeoverTimeout.FORCED,
@@ -809,7 +813,7 @@ final class RecoveryTest {
           new RecoveryPlan(
               plan.madeAt(), plan.askedAs(), plan.point(), plan.newRevision(), plan.members());
       assertThat(earlier.cluster().clusterId()).isNotEqualTo(plan.cluster().clusterId());
-      assertThat(repository.recoveries().propose(1, earlier)).isTrue();
+      assertThat(new RecoveryRecords(repository).propose(1, earlier)).isTrue();
     }
 
     run(fromBackup());
@@ -1000,7 +1004,7 @@ final class RecoveryTest {
     stopWithDatabaseCommitted();
     try (Recovery other = withDefaults();
         Repository repository = openBackup()) {
-      assertThat(repository.recoveries().propose(1, other.plan().plan())).isTrue();
+      assertThat(new RecoveryRecords(repository).propose(1, other.plan().plan())).isTrue();
     }
 
     try (Recovery joining = withDefaults()) {
@@ -1038,7 +1042,7 @@ final class RecoveryTest {
     }
     try (Repository repository = openBackup()) {
       SnapshotImport.of(List.of(folder.resolve("later.db").toString())).into(repository);
-      assertThat(repository.recoveries().propose(1, plan)).isTrue();
+      assertThat(new RecoveryRecords(repository).propose(1, plan)).isTrue();
       try (Recovery recovery = fromBackup()) {
         assertThat(recovery.plan().origin()).isEqualTo(Origin.JOINED);
         assertThat(recovery.currentPoint().lostRevisions()).isEqualTo(1);
@@ -1050,7 +1054,7 @@ final class RecoveryTest {
               plan.point(),
               plan.newRevision(),
               plan.members());
-      assertThat(repository.recoveries().propose(2, outdated)).isTrue();
+      assertThat(new RecoveryRecords(repository).propose(2, outdated)).isTrue();
     }
     run(fromBackup());
     awaitKeys("early", "late");
@@ -1061,7 +1065,7 @@ final class RecoveryTest {
     appendBase();
     try (Recovery first = fromBackup().replacingRunningCluster();
         Repository repository = openBackup()) {
-      assertThat(repository.recoveries().propose(1, first.plan().plan())).isTrue();
+      assertThat(new RecoveryRecords(repository).propose(1, first.plan().plan())).isTrue();
     }
     etcdctl("role", "add", "added");
     appendBase();
@@ -1080,7 +1084,8 @@ final class RecoveryTest {
     try (Repository repository = openBackup();
         RevisionStream base = new SnapshotFileSource(snapshot).openAtBase(Reason.AUTH_CHANGED);
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 repository.lineages().get(0).clusterId(),
                 WriterIdentity.here("test"),
                 TakeoverTimeout.FORCED,
@@ -1167,9 +1172,10 @@ final class RecoveryTest {
       repository
           .fileSets()
           .add("host", new FileSet(Instant.now(), List.of(kept(AgentUnit.SETTINGS, settings))));
-      repository
-          .ownership(
-              ConfiguredCluster.here(Optional.of("own"), List.of(host.client)), cluster::range)
+      new Ownership(
+              repository,
+              ConfiguredCluster.here(Optional.of("own"), List.of(host.client)),
+              cluster::range)
           .record(repository.lineages().get(0));
     }
     systemctl("stop");

@@ -20,6 +20,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
@@ -211,7 +212,8 @@ public final class RepairedCluster implements AutoCloseable {
     }
     try (Repository opened = Repository.openOrCreate(ObjectStores.open(repository.toString()));
         RepositoryWriter writer =
-            opened.openWriter(
+            Writers.open(
+                opened,
                 id,
                 new WriterIdentity("test", "host0", 1),
                 TakeoverTimeout.FORCED,

@@ -18,6 +18,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
@@ -354,7 +355,8 @@ final class RestoredUsersTest {
         Repository repository = Repository.openOrCreate(ObjectStores.open(backup()), KEYSET);
         RevisionStream base = new SnapshotFileSource(snapshot).openAtBase(Reason.AUTH_CHANGED);
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 cluster.clusterId().value(),
                 WriterIdentity.here("test"),
                 TakeoverTimeout.FORCED,

@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
@@ -9,12 +10,17 @@ import io.lodestone.repository.LogTail;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
@@ -94,8 +100,7 @@ public final class SimulatedAgent {
   /** A real agent audits all the time. Here that takes too long, so an event has to ask for it. */
   @CanIgnoreReturnValue
   BackupVerdict audit(Lineage lineage, List<SimulatedMachine> site) throws IOException {
-    return Repository.open(world.bucket)
-        .audit(lineage, clock())
+    return new BackupAudit(Repository.open(world.bucket), lineage, clock())
         .runAndRecord(sourceOf(settingsOf(site)), false);
   }
 
@@ -124,7 +129,7 @@ public final class SimulatedAgent {
       Repository repository, ModelCluster cluster, ConfiguredCluster settings, boolean base)
       throws IOException, InterruptedException {
     Ownership ownership =
-        repository.ownership(settings, request -> RangeResponse.getDefaultInstance());
+        new Ownership(repository, settings, request -> RangeResponse.getDefaultInstance());
 
     Lineage lineage;
     try (RepositoryWriter writer = openWriter(repository, cluster.id)) {
@@ -142,20 +147,20 @@ public final class SimulatedAgent {
     Following now = new Following(lineage, settings, cluster.memberList(), cluster.fenced);
     if (!following.equals(Optional.of(now))) {
       ownership.record(lineage);
-      repository
-          .source(lineage)
+      new RepositorySource(repository, lineage)
           .notes()
           .append(MemberList.SERIES, new MemberList(now(), now.members()));
       String source = sourceOf(settings);
-      boolean unusedOrigin = repository.recordOrigin(lineage, source);
+      boolean unusedOrigin = OriginFinder.record(repository, lineage, source);
       CheckResults checks =
           new CheckResults(new EntryLog(world.bucket, ContentCipher.NONE, lineage.toString()));
       if (cluster.fenced || checks.audit().filter(CheckResults.Audit::sourceFenced).isPresent()) {
         // An audit takes long, and matters here only for its record of the fence.
         BackupVerdict unused =
-            repository.audit(lineage, clock()).runAndRecord(source, cluster.fenced);
+            new BackupAudit(repository, lineage, clock()).runAndRecord(source, cluster.fenced);
       }
-      boolean current = cluster.fenced || repository.successions().recordObserved(lineage, now());
+      boolean current =
+          cluster.fenced || new Successions(repository).recordObserved(lineage, now());
       following = Optional.of(now).filter(any -> current);
     }
   }
@@ -163,7 +168,7 @@ public final class SimulatedAgent {
   public RepositoryWriter openWriter(Repository repository, long clusterId) throws IOException {
     WriterSettings writing =
         new WriterSettings(1 << 16, 1 << 12, 1, 1, Duration.ofDays(1), clock());
-    return repository.openWriter(clusterId, HOLDER, TakeoverTimeout.FORCED, writing);
+    return Writers.open(repository, clusterId, HOLDER, TakeoverTimeout.FORCED, writing);
   }
 
   private List<StreamItem> items(
@@ -173,8 +178,9 @@ public final class SimulatedAgent {
     if (writer.resumeFrom().end().isEmpty()) {
       return base(cluster, Reason.INITIAL);
     }
-    LogTail end = repository.tail(writer.lineage()).orElseThrow();
-    Optional<RevisionRecord> last = repository.lastChange(writer.lineage(), end.revision());
+    LogTail end = LogTail.read(repository.log(writer.lineage())).orElseThrow();
+    Optional<RevisionRecord> last =
+        SelectedRows.lastChange(repository.log(writer.lineage()), end.revision());
     if (data.revision() < end.revision()
         || last.filter(row -> !data.rowsAfter(end.revision() - 1).contains(row)).isPresent()) {
       return base(cluster, Reason.DIVERGED);

@@ -11,6 +11,7 @@ import io.lodestone.repository.journal.JournalFolder;
 import io.lodestone.repository.journal.JournalReplay;
 import io.lodestone.repository.journal.JournalTail;
 import io.lodestone.repository.journal.PendingItems;
+import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public record SimulatedOutage(SimulatedMachine host, Lineage lineage, ModelData 
   public void writeJournal(Repository repository, SimulatedAgent agent, StreamItem... later)
       throws IOException {
     ResumePosition.End end =
-        repository.lastPosition(lineage).flatMap(ResumePosition::end).orElseThrow();
+        ResumePosition.last(repository.log(lineage)).flatMap(ResumePosition::end).orElseThrow();
     PendingItems items = new PendingItems();
     for (RevisionRecord row : data.rowsAfter(end.revision())) {
       items.add(row);
@@ -44,7 +45,8 @@ public record SimulatedOutage(SimulatedMachine host, Lineage lineage, ModelData 
     }
     List.of(later).forEach(items::add);
     Checkpoint start =
-        Checkpoint.after(List.of(), end, repository.lastChange(lineage, end.revision()));
+        Checkpoint.after(
+            List.of(), end, SelectedRows.lastChange(repository.log(lineage), end.revision()));
     try (Journal journal = Journal.create(folder(), lineage, start, 0)) {
       journal.append(items);
     }

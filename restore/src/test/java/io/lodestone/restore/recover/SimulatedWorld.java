@@ -217,7 +217,7 @@ public final class SimulatedWorld {
           .upTo(revision);
     }
     Lineage lineage = data.point().lineage().flatMap(Lineage::parse).orElseThrow();
-    RepositorySource point = Repository.open(bucket).source(lineage).at(revision);
+    RepositorySource point = new RepositorySource(Repository.open(bucket), lineage).at(revision);
     return ModelData.read(data.point().endOfBackup().map(point::endingWith).orElse(point));
   }
 

@@ -3,6 +3,7 @@ package io.lodestone.restore.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
@@ -79,7 +80,7 @@ final class OutageJournalGuardsTest extends RepairFixture implements RecoveryLis
   }
 
   private long backedUpRevision() throws IOException {
-    return repository.tail(lineage).orElseThrow().revision();
+    return LogTail.read(repository.log(lineage)).orElseThrow().revision();
   }
 
   @Test

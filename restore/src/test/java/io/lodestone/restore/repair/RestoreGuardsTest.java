@@ -13,6 +13,8 @@ import io.lodestone.etcdfile.salvage.SalvageReport;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.V2Note;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.EventSequence;
@@ -190,7 +192,8 @@ final class RestoreGuardsTest extends RepairFixture {
   void refusesKnownClusterThatHasMoved(boolean wiped) throws Exception {
     start(1);
     restart();
-    Repository.open(world.bucket).successions().recordMove(cluster.id, 0xb0, 2, simulation.now());
+    new Successions(Repository.open(world.bucket))
+        .recordMove(cluster.id, 0xb0, 2, simulation.now());
     if (wiped) {
       wipe();
     } else {
@@ -208,8 +211,7 @@ final class RestoreGuardsTest extends RepairFixture {
     atStep.put(
         "REPLACE",
         () ->
-            Repository.open(world.bucket)
-                .successions()
+            new Successions(Repository.open(world.bucket))
                 .recordMove(cluster.id, 0xb0, 2, simulation.now()));
     assertRefused("a later recovery or migration");
     assertThat(machine.copiesOnDisk()).as("staged data").isEmpty();
@@ -262,8 +264,8 @@ final class RestoreGuardsTest extends RepairFixture {
     ModelCluster restored = data().orElseThrow().cluster;
     Repository repository = Repository.open(world.bucket);
     Lineage old = new Lineage(cluster.id, 1);
-    assertThat(repository.successions().replacedBy(restored.id)).contains(old);
-    assertThat(repository.source(old).usedRevisions().highest())
+    assertThat(new Successions(repository).replacedBy(restored.id)).contains(old);
+    assertThat(new RepositorySource(repository, old).usedRevisions().highest())
         .isGreaterThanOrEqualTo(restored.committed.revision());
   }
 
@@ -292,7 +294,9 @@ final class RestoreGuardsTest extends RepairFixture {
       throws Exception {
     start(1);
     new V2Note(noted)
-        .record(Repository.open(world.bucket).source(new Lineage(cluster.id, 1)).notes());
+        .record(
+            new RepositorySource(Repository.open(world.bucket), new Lineage(cluster.id, 1))
+                .notes());
     if (salvaged) {
       damage(2, "none", NonKeyState.Origin.LAST_STATE);
     } else {

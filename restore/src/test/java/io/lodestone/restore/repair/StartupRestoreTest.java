@@ -341,8 +341,7 @@ final class StartupRestoreTest {
     cluster.backUp();
     try (Repository repository =
         Repository.open(ObjectStores.open(cluster.repository.toString()))) {
-      repository
-          .successions()
+      new Successions(repository)
           .record(
               new Successions.NewCluster(
                   Succession.Cause.RECOVERY,
@@ -365,8 +364,7 @@ final class StartupRestoreTest {
     prepare("3.5");
     try (Repository repository =
         Repository.open(ObjectStores.open(cluster.repository.toString()))) {
-      repository
-          .successions()
+      new Successions(repository)
           .recordMove(repository.lineages().get(0).clusterId(), 7, 61, Instant.now());
     }
     cluster.wipe(0);

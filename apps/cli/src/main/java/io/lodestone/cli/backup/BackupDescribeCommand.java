@@ -7,6 +7,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.AgentBuild;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
@@ -15,6 +16,11 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.notes.AgentBuilds;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.notes.SourceHashes;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
@@ -45,15 +51,20 @@ public final class BackupDescribeCommand implements Callable<Ending> {
     try (Repository stored = repository.open()) {
       Repository opened = stored.forReport();
       Lineage chosen = lineage.choose(opened);
-      List<Mark> marks = opened.marks(chosen);
-      Optional<DrillProof> proof = opened.lastProof(chosen);
-      Optional<SourceHash> hash = opened.newestSourceHash(chosen);
-      BackupVerdict verdict = opened.audit(chosen, Clock.systemUTC()).run();
+      List<Mark> marks = new Marks(opened.log(chosen)).list();
+      Optional<DrillProof> proof = new DrillProofs(opened.log(chosen)).last();
+      Optional<SourceHash> hash = new SourceHashes(opened.log(chosen)).newestComparable();
+      BackupVerdict verdict = new BackupAudit(opened, chosen, Clock.systemUTC()).run();
       Report report =
-          report(opened.describe(chosen), opened.restorable(verdict), marks, proof, hash);
+          report(
+              RepositoryDescriber.describe(opened, chosen),
+              RepositoryDescriber.restorable(opened, verdict),
+              marks,
+              proof,
+              hash);
       addVerdict(report, verdict);
       report.list("agentBuilds");
-      for (AgentBuild agent : opened.agentBuilds(chosen)) {
+      for (AgentBuild agent : new AgentBuilds(opened.log(chosen)).read()) {
         report.row(
             "agentBuilds",
             "version",

@@ -9,6 +9,7 @@ import io.lodestone.cli.process.Program;
 import io.lodestone.cli.run.Presenter;
 import io.lodestone.cli.run.Runner;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.maintenance.DropLineage;
@@ -54,7 +55,7 @@ public final class BackupDropCommand implements Callable<Ending> {
   public Ending call() throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     try (Repository opened = repository.open()) {
-      Lineage chosen = opened.resolver(clock).naming(Optional.of(lineage)).current();
+      Lineage chosen = new LineageResolver(opened, clock).naming(Optional.of(lineage)).current();
       return Runner.of(command)
           .confirmed(confirmed)
           .run(

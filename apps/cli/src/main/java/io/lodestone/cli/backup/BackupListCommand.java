@@ -5,10 +5,13 @@ import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.notes.OwnerRecords;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,13 +39,13 @@ public final class BackupListCommand implements Callable<Ending> {
   @Override
   public Ending call() throws IOException {
     try (Repository opened = repository.open()) {
-      RepositoryDescription description = opened.describe();
+      RepositoryDescription description = RepositoryDescriber.describe(opened);
       Report report = new Report().fact("repository", description.location()).list("bases");
       for (LineageDescription lineage : description.lineages()) {
-        String cluster = opened.owner(lineage.lineage()).name().orElse("");
+        String cluster =
+            new OwnerRecords(opened.origins()).read(lineage.lineage()).name().orElse("");
         lineage.bases().forEach(base -> add(report, lineage, cluster, base));
-        opened
-            .verdict(lineage.lineage())
+        BackupVerdict.read(opened, lineage.lineage())
             .findings()
             .forEach(
                 found ->

@@ -15,6 +15,7 @@ import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.notes.Marks;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -71,7 +72,7 @@ public final class BackupMarkCommand implements Callable<Ending> {
           .run(
               Operation.atomic(
                   new Target.Backup(opened.location()),
-                  () -> opened.mark(chosen, revision, Clock.systemUTC())),
+                  () -> new Marks(opened.log(chosen)).add(revision, Clock.systemUTC())),
               (plan, outcome) -> print(chosen, outcome.result()));
     }
   }

@@ -15,6 +15,7 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.maintenance.SynthesizeBase;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -68,7 +69,7 @@ public final class BackupSynthesizeCommand implements Callable<Ending> {
       return Runner.of(command)
           .run(
               new SynthesizeBase(opened, chosen, holder(), settings, spool),
-              (plan, outcome) -> print(opened.describe(chosen), outcome));
+              (plan, outcome) -> print(RepositoryDescriber.describe(opened, chosen), outcome));
     }
   }
 

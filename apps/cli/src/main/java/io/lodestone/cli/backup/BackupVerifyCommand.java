@@ -7,6 +7,7 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,7 +38,8 @@ public final class BackupVerifyCommand implements Callable<Ending> {
   public Ending call() throws IOException, InterruptedException {
     try (Repository opened = repository.open();
         ProgressDisplay progress = ProgressDisplay.of("verified", " MiB", 1 << 20)) {
-      VerifyReport verified = opened.verify((objects, bytes) -> progress.at(bytes));
+      VerifyReport verified =
+          RepositoryVerifier.verify(opened, (objects, bytes) -> progress.at(bytes));
       Report report =
           new Report().fact("intact", verified.isIntact()).fact("objects", verified.objects());
       report.fact("bytes", new Report.Size(verified.bytes())).fact("records", verified.records());

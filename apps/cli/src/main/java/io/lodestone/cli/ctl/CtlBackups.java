@@ -28,16 +28,15 @@ public final class CtlBackups implements BackupOpener {
             .openToRead()
             .forCluster(location.repository().cluster());
     return new Opened(
-        repository, repository.resolver(Clock.systemUTC()).naming(location.lineage()));
+        repository, new LineageResolver(repository, Clock.systemUTC()).naming(location.lineage()));
   }
 
   private record Opened(Repository repository, LineageResolver resolver) implements History {
 
     @Override
     public BackupContents contents(Lineage lineage) {
-      return repository
-          .withReadCache()
-          .contents(lineage, Path.of(System.getProperty("java.io.tmpdir")));
+      return new BackupContents(
+          repository.withReadCache(), lineage, Path.of(System.getProperty("java.io.tmpdir")));
     }
 
     @Override

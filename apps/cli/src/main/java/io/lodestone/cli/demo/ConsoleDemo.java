@@ -6,6 +6,7 @@ import io.lodestone.cli.migrate.MigrationSettings;
 import io.lodestone.console.Console;
 import io.lodestone.console.config.ConsoleConfigFile;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.FreePorts;
@@ -164,7 +165,7 @@ final class ConsoleDemo {
   private static boolean hasBase(String address) {
     try (Repository repository = Repository.open(ObjectStores.open(address))) {
       List<Lineage> lineages = repository.lineages();
-      return !lineages.isEmpty() && repository.tail(lineages.get(0)).isPresent();
+      return !lineages.isEmpty() && LogTail.read(repository.log(lineages.get(0))).isPresent();
     } catch (IOException | LodestoneException e) {
       return false; // the agent has not made the repository yet
     }

@@ -11,6 +11,7 @@ import io.lodestone.cli.store.ServedStore;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -76,7 +77,10 @@ final class DeletionDemo {
       stage.awaitCaptured(MIN_ORDERS + 1, backups, agent);
       Repository opened = Repository.open(backups);
       Lineage lineage = opened.lineages().get(0);
-      stage.await("a scheduled base", agent, () -> opened.describe(lineage).bases().size() > 1);
+      stage.await(
+          "a scheduled base",
+          agent,
+          () -> RepositoryDescriber.describe(opened, lineage).bases().size() > 1);
       stage.print(
           "  The agent has stored a first snapshot and a scheduled one, and follows every write");
       client.finish();

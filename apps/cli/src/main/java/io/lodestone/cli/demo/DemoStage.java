@@ -187,8 +187,7 @@ final class DemoStage implements AutoCloseable {
     List<Lineage> lineages = repository.lineages();
     return lineages.isEmpty()
         ? 0
-        : repository
-            .lastPosition(lineages.get(0))
+        : ResumePosition.last(repository.log(lineages.get(0)))
             .flatMap(ResumePosition::end)
             .map(ResumePosition.End::revision)
             .orElse(0L);

@@ -26,7 +26,7 @@ public final class LineageOption {
 
   /** Decides which lineage and point are meant. */
   public LineageResolver in(Repository repository) {
-    return repository.resolver(Clock.systemUTC()).naming(named);
+    return new LineageResolver(repository, Clock.systemUTC()).naming(named);
   }
 
   /** Returns the same source, with the lineage if one is named. */

@@ -44,7 +44,7 @@ public final class RepositoryPointOptions {
   /** The history and the point to check; by default, of the lineage to which backups go now. */
   public RepositorySource toCheck(Repository opened) throws IOException {
     return point.target().equals(RecoveryTarget.NEWEST)
-        ? opened.source(lineage.choose(opened))
+        ? new RepositorySource(opened, lineage.choose(opened))
         : lineage.in(opened).toRead(point.target());
   }
 }

@@ -9,6 +9,7 @@ import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
@@ -56,7 +57,8 @@ public final class RepositoryQueryOptions {
     /** The state at another point of the same lineage. */
     public BackupState stateAt(RecoveryTarget other) throws IOException {
       LineageResolver same =
-          repository.resolver(Clock.systemUTC()).naming(Optional.of(point.lineage().toString()));
+          new LineageResolver(repository, Clock.systemUTC())
+              .naming(Optional.of(point.lineage().toString()));
       return new Chosen(repository, same.toRead(other), contents).state();
     }
   }
@@ -166,8 +168,10 @@ public final class RepositoryQueryOptions {
   /** Answers a question about another snapshot than that of {@code --repository}. */
   public Ending askSnapshot(String address, Query question) throws IOException {
     try (Repository opened = repository.openSnapshot(address)) {
-      RepositorySource point = opened.resolver(Clock.systemUTC()).toRead(RecoveryTarget.NEWEST);
-      return question.answer(new Chosen(opened, point, opened.contents(point.lineage(), spool())));
+      RepositorySource point =
+          new LineageResolver(opened, Clock.systemUTC()).toRead(RecoveryTarget.NEWEST);
+      return question.answer(
+          new Chosen(opened, point, new BackupContents(opened, point.lineage(), spool())));
     }
   }
 
@@ -198,7 +202,8 @@ public final class RepositoryQueryOptions {
     RepositorySource point = resolver.toRead(target);
     warnOfLag(cached, point.lineage(), target);
     Ending ending =
-        question.answer(new Chosen(cached, point, cached.contents(point.lineage(), spool())));
+        question.answer(
+            new Chosen(cached, point, new BackupContents(cached, point.lineage(), spool())));
     if (namesOthers || ending.equals(Ending.FAILED)) {
       nameOthers(resolver, point.lineage());
     }
@@ -213,8 +218,7 @@ public final class RepositoryQueryOptions {
   private void warnOfLag(Repository opened, Lineage chosen, RecoveryTarget target)
       throws IOException {
     if (!isFixed(target)) {
-      opened
-          .tail(chosen)
+      LogTail.read(opened.log(chosen))
           .flatMap(tail -> tail.describeLag(Instant.now()))
           .ifPresent(RepositoryOption.warningsOf(command));
     }

@@ -6,6 +6,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.restore.access.ResolvedRepository;
@@ -79,8 +80,7 @@ final class RehearsalOptions {
     Rehearsal.Outcome outcome =
         new Rehearsal(repository, scratch, etcd, apiServer, clock, steps)
             .run(
-                repository
-                    .resolver(clock)
+                new LineageResolver(repository, clock)
                     .naming(lineage)
                     .toRestore(RecoveryTarget.NEWEST)
                     .lineage());

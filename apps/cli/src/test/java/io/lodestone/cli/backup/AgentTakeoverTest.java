@@ -251,8 +251,7 @@ final class AgentTakeoverTest {
 
   private long durable() throws IOException {
     try (Repository opened = Repository.open(ObjectStores.open(repository()))) {
-      return opened
-          .lastPosition(opened.lineages().get(0))
+      return ResumePosition.last(opened.log(opened.lineages().get(0)))
           .flatMap(ResumePosition::end)
           .map(ResumePosition.End::revision)
           .orElse(0L);

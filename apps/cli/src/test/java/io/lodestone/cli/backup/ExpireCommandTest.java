@@ -12,6 +12,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.RevisionRecord;
@@ -43,7 +44,7 @@ final class ExpireCommandTest {
     WriterIdentity holder = new WriterIdentity("agent", "host", 1);
     try (Repository opened = Repository.openOrCreate(ObjectStores.open(repository));
         RepositoryWriter writer =
-            opened.openWriter(7, holder, TakeoverTimeout.WHEN_SILENT, WriterSettings.DEFAULT)) {
+            Writers.open(opened, 7, holder, TakeoverTimeout.WHEN_SILENT, WriterSettings.DEFAULT)) {
       for (int day = 0; day < 10; day++) {
         writeDay(writer, START.plus(Duration.ofDays(day)), 1 + 24L * day);
       }

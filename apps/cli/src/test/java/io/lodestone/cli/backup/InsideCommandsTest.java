@@ -13,6 +13,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.RevisionRecord;
@@ -52,7 +53,7 @@ final class InsideCommandsTest {
     WriterIdentity holder = new WriterIdentity("agent", "host", 1);
     try (Repository opened = Repository.openOrCreate(ObjectStores.open(repository));
         RepositoryWriter writer =
-            opened.openWriter(7, holder, TakeoverTimeout.WHEN_SILENT, WriterSettings.DEFAULT)) {
+            Writers.open(opened, 7, holder, TakeoverTimeout.WHEN_SILENT, WriterSettings.DEFAULT)) {
       writer.accept(new BaseStart(new StreamOrigin(7, 1, "3.5.30"), START, Reason.INITIAL));
       writer.accept(new Compaction(2, 2));
       writer.accept(put(2, "/a", ByteString.copyFromUtf8("one")));

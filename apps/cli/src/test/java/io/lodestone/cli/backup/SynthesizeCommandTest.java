@@ -10,6 +10,7 @@ import io.lodestone.cli.SourceSampler;
 import io.lodestone.cli.SourceSampler.Sample;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -77,7 +78,7 @@ final class SynthesizeCommandTest {
           .atMost(Duration.ofSeconds(30))
           .until(
               () ->
-                  opened.lastPosition(lineage).orElseThrow().end().stream()
+                  ResumePosition.last(opened.log(lineage)).orElseThrow().end().stream()
                       .anyMatch(end -> end.compaction().scheduled() == revision));
     }
   }

@@ -139,7 +139,10 @@ final class WrappedKeysetTest {
     long revision = cluster.revision();
     await()
         .atMost(PATIENCE)
-        .until(() -> repository.tail(lineage).map(LogTail::revision).orElse(0L) >= revision);
+        .until(
+            () ->
+                LogTail.read(repository.log(lineage)).map(LogTail::revision).orElse(0L)
+                    >= revision);
   }
 
   static boolean hasMoto() {

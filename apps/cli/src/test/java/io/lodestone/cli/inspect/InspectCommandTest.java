@@ -17,6 +17,7 @@ import io.lodestone.inspect.InspectionHistory;
 import io.lodestone.inspect.InspectionRun;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.notes.InspectionRecords;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -227,7 +228,7 @@ final class InspectCommandTest {
                 new InspectionRun(
                     Instant.EPOCH, List.of(new InspectionRun.Entry("health", finding))));
       }
-      newest = folder.resolve(repository.inspections(lineage).get(0));
+      newest = folder.resolve(new InspectionRecords(repository, lineage).newestFirst().get(0));
     }
 
     JsonNode report = history("-o", "json").succeeded().json();

@@ -15,6 +15,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.replica.Standby;
 import io.lodestone.replica.StandbyBuilder;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.objects.ObjectStores;
@@ -100,7 +101,9 @@ final class BackedUpEtcd implements AutoCloseable {
         .until(
             () -> {
               try (Repository backups = open()) {
-                return backups.tail(Iterables.getLast(backups.lineages())).orElseThrow().revision()
+                return LogTail.read(backups.log(Iterables.getLast(backups.lineages())))
+                        .orElseThrow()
+                        .revision()
                     >= revision;
               }
             });

@@ -29,6 +29,8 @@ import io.lodestone.client.QuorumProbe;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.replica.Replica;
 import io.lodestone.replica.StandbyBuilder;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
@@ -186,10 +188,10 @@ final class PromotionInPlaceTest {
         Backup.of(standby.endpoint, source.repository.toString()).untilCaughtUp().run();
         try (Repository backups = source.open()) {
           RepositorySource newest =
-              backups.resolver(Clock.systemUTC()).toRestore(RecoveryTarget.NEWEST);
+              new LineageResolver(backups, Clock.systemUTC()).toRestore(RecoveryTarget.NEWEST);
           assertThat(backups.lineages()).hasSize(2);
           assertThat(newest.revision()).isEqualTo(written);
-          assertThat(backups.verdict(newest.lineage()).problem()).isEmpty();
+          assertThat(BackupVerdict.read(backups, newest.lineage()).problem()).isEmpty();
         }
       }
     }

@@ -10,6 +10,8 @@ import io.lodestone.api.etcdserverpb.LeaseStatus;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.cli.Cli;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -60,7 +62,8 @@ final class PromotionLeaseHoldersTest {
   private boolean isLeaseBackedUp() throws Exception {
     try (Repository repository = source.open();
         RevisionStream log =
-            repository.source(repository.lineages().get(0)).openAtBase(Reason.INITIAL)) {
+            new RepositorySource(repository, repository.lineages().get(0))
+                .openAtBase(Reason.INITIAL)) {
       for (StreamItem item = log.next(); !(item instanceof End); item = log.next()) {
         if (item instanceof LeaseState recorded && recorded.grantedTtlSeconds() == 600) {
           return true;
@@ -122,7 +125,7 @@ final class PromotionLeaseHoldersTest {
       await()
           .untilAsserted(
               () ->
-                  assertThat(repository.successions().replacedBy(clusterId))
+                  assertThat(new Successions(repository).replacedBy(clusterId))
                       .contains(repository.lineages().get(0)));
     }
   }

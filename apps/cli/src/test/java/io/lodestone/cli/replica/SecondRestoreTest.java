@@ -8,6 +8,7 @@ import io.lodestone.cli.Cli;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.InitialCluster;
@@ -143,7 +144,9 @@ final class SecondRestoreTest {
       await()
           .until(
               () ->
-                  repository.source(repository.lineages().get(0)).usedRevisions().highest()
+                  new RepositorySource(repository, repository.lineages().get(0))
+                          .usedRevisions()
+                          .highest()
                       == seen + 1_000_000);
     }
   }

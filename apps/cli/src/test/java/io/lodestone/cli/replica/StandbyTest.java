@@ -29,7 +29,10 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.FreePorts;
@@ -108,11 +111,12 @@ final class StandbyTest {
   private void mergeAndExpire() throws Exception {
     try (Repository backups = source.open()) {
       Lineage lineage = backups.lineages().get(0);
-      backups.compact(
+      LogCompactor.compact(
+          backups,
           lineage,
           new CompactionLevels(List.of(Duration.ofSeconds(1)), 1 << 20),
           WriterSettings.DEFAULT);
-      backups.expire(lineage, RetentionPolicy.parse("the last 2 bases"), Clock.systemUTC());
+      Expiry.run(backups, lineage, RetentionPolicy.parse("the last 2 bases"), Clock.systemUTC());
     }
   }
 
@@ -347,7 +351,7 @@ final class StandbyTest {
       source.stopAgent();
       DurableFiles.deleteTree(source.repository.resolve("lineages"));
       try (Repository backups = source.open()) {
-        backups.beginAfter(first);
+        Writers.beginAfter(backups, first);
       }
       write("b");
 
@@ -378,7 +382,7 @@ final class StandbyTest {
 
   private BackupVerdict verdict() throws IOException {
     try (Repository backups = source.open()) {
-      return backups.verdict(backups.lineages().get(0));
+      return BackupVerdict.read(backups, backups.lineages().get(0));
     }
   }
 

@@ -84,12 +84,12 @@ final class ObjectQueryCostTest {
     RequestCounter store = new RequestCounter(ObjectStores.open(repository.toString()));
     try (Repository opened = Repository.open(store)) {
       Lineage lineage = opened.lineages().get(0);
-      BackupContents bare = opened.contents(lineage, folder);
+      BackupContents bare = new BackupContents(opened, lineage, folder);
       store.requests.set(0);
       assertThat(bare.get(ByteString.copyFromUtf8(key(number)), bare.newestRevision())).isPresent();
       int ofKey = store.requests.getAndSet(0);
 
-      BackupContents contents = opened.withReadCache().contents(lineage, folder);
+      BackupContents contents = new BackupContents(opened.withReadCache(), lineage, folder);
       List<KubernetesObject> found = new ArrayList<>();
       try (ClusterObjects cluster =
           new KubernetesStorageOptions().backup(contents).at(contents.newest())) {

@@ -10,6 +10,7 @@ import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.retention.LogCompactor;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -82,14 +83,14 @@ final class PausableAgent implements AutoCloseable {
   private Optional<LogTail> tail() throws IOException {
     return repository.lineages().isEmpty()
         ? Optional.empty()
-        : repository.tail(repository.lineages().get(0));
+        : LogTail.read(repository.log(repository.lineages().get(0)));
   }
 
   /** Merges all entries, as the agent does when they have aged. */
   void merge() throws IOException, InterruptedException {
     stop();
-    repository.compact(
-        repository.lineages().get(0), CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+    LogCompactor.compact(
+        repository, repository.lineages().get(0), CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
   }
 
   private void stop() throws IOException {

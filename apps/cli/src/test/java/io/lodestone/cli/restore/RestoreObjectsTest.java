@@ -22,6 +22,7 @@ import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
@@ -161,7 +162,7 @@ final class RestoreObjectsTest {
         SelectedObjects selected =
             new SelectedObjects.Source(
                     repository,
-                    repository.resolver(Clock.systemUTC()),
+                    new LineageResolver(repository, Clock.systemUTC()),
                     KeyLayout.DEFAULT,
                     new StorageCodec(EncryptionConfiguration.NONE),
                     folder)

@@ -11,6 +11,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
@@ -89,7 +90,8 @@ final class RestoreResumeTest {
                     address(server, server.endpoint().replaceFirst("http://", "")),
                     new ObjectStoreCredentials(server.accessKey(), server.secretKey())));
         RepositoryWriter writer =
-            repository.openWriter(
+            Writers.open(
+                repository,
                 7,
                 new WriterIdentity("agent", "host", 1),
                 TakeoverTimeout.FORCED,

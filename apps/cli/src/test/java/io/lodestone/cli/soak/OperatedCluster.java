@@ -81,7 +81,7 @@ final class OperatedCluster implements AutoCloseable {
       disk = Optional.empty();
       bucket = Optional.of(OperatedBucket.start(Files.createDirectory(folder.resolve("s3"))));
       try (Repository created = Repository.openOrCreate(store())) {
-        created.upgradeFormat(); // as init does
+        created.root().announceNotices(); // as init does
       }
     } else {
       disk = Optional.of(SmallDisk.make(Files.createDirectory(folder.resolve("disk")), DISK_MIB));

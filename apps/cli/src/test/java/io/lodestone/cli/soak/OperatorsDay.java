@@ -3,8 +3,11 @@ package io.lodestone.cli.soak;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
 import java.time.Clock;
@@ -168,9 +171,11 @@ final class OperatorsDay {
       }
       case LOG_COMPACTED ->
           inRepository(
-              (all, log) -> all.compact(log, CompactionLevels.DEFAULT, WriterSettings.DEFAULT));
+              (all, log) ->
+                  LogCompactor.compact(all, log, CompactionLevels.DEFAULT, WriterSettings.DEFAULT));
       case BACKUPS_EXPIRED ->
-          inRepository((all, log) -> all.expire(log, OperatorsPromises.KEPT, Clock.systemUTC()));
+          inRepository(
+              (all, log) -> Expiry.run(all, log, OperatorsPromises.KEPT, Clock.systemUTC()));
       case REVISION_MARKED -> inRepository((all, log) -> promises.mark(all, log));
       case SOURCE_COMPACTED -> requests.compact(promises.compactable());
       case PREFIX_DELETED -> requests.deletePrefix("flood/" + number + "/", many);
@@ -238,7 +243,7 @@ final class OperatorsDay {
 
   private void inRepository(Work work) throws Exception {
     try (Repository repository = cluster.repository()) {
-      work.in(repository, repository.resolver(Clock.systemUTC()).current());
+      work.in(repository, new LineageResolver(repository, Clock.systemUTC()).current());
     } catch (IOException | LodestoneException e) {
       if (!lasting.containsKey("repository")
           && !(e instanceof LodestoneException && damage.times() > 0)) {

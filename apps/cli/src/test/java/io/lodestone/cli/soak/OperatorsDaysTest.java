@@ -2,6 +2,7 @@ package io.lodestone.cli.soak;
 
 import com.google.common.base.Splitter;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
@@ -102,7 +103,8 @@ final class OperatorsDaysTest {
       EtcdCluster.Plan plan = EtcdCluster.of(EtcdRelease.of("3.5"), scratch.path());
       Restore.from(
               RestoreSource.of(
-                  "the backup", repository.source(promises.awaitRestorable(point)).at(point)))
+                  "the backup",
+                  new RepositorySource(repository, promises.awaitRestorable(point)).at(point)))
           .withMissingLeaseTtl(ttl)
           .into(
               RestoreTarget.dataDirectories(

@@ -20,6 +20,7 @@ import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
@@ -34,7 +35,12 @@ import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.lineage.LineageDrop;
+import io.lodestone.repository.maintenance.AcceptFindings;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.revisions.RevisionStream;
@@ -151,7 +157,7 @@ final class OperatorsPromises {
 
   /** One that the backup has for certain. */
   void mark(Repository repository, Lineage log) throws IOException {
-    repository.mark(log, Math.max(1, durable), Clock.systemUTC());
+    new Marks(repository.log(log)).add(Math.max(1, durable), Clock.systemUTC());
   }
 
   /** The last revision that is in a log, whoever has written it; 0 where there is none. */
@@ -159,7 +165,7 @@ final class OperatorsPromises {
     try (Repository repository = cluster.repository()) {
       long last = 0;
       for (Lineage log : present(repository)) {
-        last = Math.max(last, repository.tail(log).map(LogTail::revision).orElse(0L));
+        last = Math.max(last, LogTail.read(repository.log(log)).map(LogTail::revision).orElse(0L));
       }
       return last;
     } catch (CorruptDataException e) {
@@ -242,7 +248,7 @@ final class OperatorsPromises {
     }
     try (Repository repository = cluster.repository()) {
       Lineage newest = Iterables.getLast(present(repository));
-      BackupVerdict verdict = repository.audit(newest, Clock.systemUTC()).run();
+      BackupVerdict verdict = new BackupAudit(repository, newest, Clock.systemUTC()).run();
       return verdict
           .restorable()
           .filter(
@@ -271,7 +277,7 @@ final class OperatorsPromises {
       Lineage empty = awaitRestorable(2);
       await("the verdict reports the loss")
           .atMost(TIMEOUT)
-          .until(() -> repository.verdict(empty).has(BackupVerdict.Kind.DATA_LOST));
+          .until(() -> BackupVerdict.read(repository, empty).has(BackupVerdict.Kind.DATA_LOST));
 
       await("the standby stays with the lost data").atMost(TIMEOUT).until(this::isLeftBehind);
       assertThat(standby().getRevision()).isGreaterThanOrEqualTo(before.revision());
@@ -280,18 +286,19 @@ final class OperatorsPromises {
           .atMost(TIMEOUT)
           .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
           .until(() -> standby().getRevision() > 0);
-      LineageResolver resolver = repository.resolver(Clock.systemUTC());
+      LineageResolver resolver = new LineageResolver(repository, Clock.systemUTC());
       assertThatThrownBy(() -> resolver.toRestore(RecoveryTarget.NEWEST))
           .isInstanceOf(LineageChoiceException.class);
       assertRestored(resolver.toRestore(RecoveryTarget.of(before.revision())), before);
 
       await("the agent has recorded the origin")
           .atMost(TIMEOUT)
-          .until(() -> !repository.verdict(empty).isStale(Instant.now()));
-      if (random.nextBoolean() && repository.marks(lost).isEmpty()) {
-        assertThat(repository.drop(lost, Clock.systemUTC())).isPositive();
+          .until(() -> !BackupVerdict.read(repository, empty).isStale(Instant.now()));
+      if (random.nextBoolean() && new Marks(repository.log(lost)).list().isEmpty()) {
+        assertThat(LineageDrop.drop(repository.log(lost), Clock.systemUTC().instant()))
+            .isPositive();
       } else {
-        repository.accept(empty);
+        AcceptFindings.accept(repository, empty);
       }
       assertThat(resolver.toRestore(RecoveryTarget.NEWEST).lineage()).isEqualTo(empty);
     }
@@ -375,18 +382,21 @@ final class OperatorsPromises {
       // Only reading every object finds a flipped bit. The agent then has to begin again.
       for (Lineage log : present(repository)) {
         List<VerifyReport.Problem> problems =
-            repository.verify(log, VerifyReport.Progress.NONE).problems();
+            RepositoryVerifier.verify(repository, log, VerifyReport.Progress.NONE).problems();
         if (!damage.hasHarmed(log)) {
           assertThat(problems)
               .allMatch(
                   problem -> problem.object().equals("repository.json") && damage.times() > 0);
-          assertThat(repository.describe(log).gaps()).isEmpty();
+          assertThat(RepositoryDescriber.describe(repository, log).gaps()).isEmpty();
         }
       }
       Lineage newest = awaitRestorable(now.revision());
       assertThat(newest.timeline()).isLessThanOrEqualTo(1 + losses + damage.times());
       assertThat(durable()).isGreaterThanOrEqualTo(durable);
-      assertThat(repository.resolver(Clock.systemUTC()).toRestore(RecoveryTarget.NEWEST).lineage())
+      assertThat(
+              new LineageResolver(repository, Clock.systemUTC())
+                  .toRestore(RecoveryTarget.NEWEST)
+                  .lineage())
           .isEqualTo(newest);
 
       Instant oldest = now.at().minus(KEPT.anyPoint());
@@ -408,12 +418,13 @@ final class OperatorsPromises {
       throws Exception {
     if (damage.times() == 0) {
       for (Sample sample : points) {
-        assertRestored(repository.source(log).withoutDetours(), sample);
+        assertRestored(new RepositorySource(repository, log).withoutDetours(), sample);
       }
       return;
     }
     List<RepositoryDescription.Range> promised =
-        repository.restorable(repository.audit(log, Clock.systemUTC()).run());
+        RepositoryDescriber.restorable(
+            repository, new BackupAudit(repository, log, Clock.systemUTC()).run());
     RangeSet<Long> possible;
     try (ObjectStore store = cluster.store()) {
       possible = IntactRevisions.of(store, log);
@@ -429,7 +440,7 @@ final class OperatorsPromises {
             .isTrue();
       }
       try {
-        assertRestored(repository.source(log), sample);
+        assertRestored(new RepositorySource(repository, log), sample);
       } catch (LodestoneException e) {
         assertThat(possible.contains(sample.revision()))
             .as("%s of %s: %s", sample, log, e.getMessage())

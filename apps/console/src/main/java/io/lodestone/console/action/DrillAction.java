@@ -3,6 +3,7 @@ package io.lodestone.console.action;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
@@ -35,8 +36,8 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
 
   @Override
   public ActionPlan plan() throws IOException {
-    RestorePlan plan = cluster.repository().source(lineage).plan();
-    OptionalDouble seconds = cluster.repository().restoreSeconds(lineage);
+    RestorePlan plan = new RepositorySource(cluster.repository(), lineage).plan();
+    OptionalDouble seconds = RepositorySource.restoreSeconds(cluster.repository(), lineage);
     return ActionPlan.of(
             "Restores the newest point twice, as a Lodestone store and as an etcd data directory, then compares them with each other and with the cluster's recorded hash.",
             "Reads about "
@@ -60,7 +61,8 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
                 rows -> runner.progress(Formats.count(rows, "row") + " restored"))
             .withEtcd(cluster.backupConfig().etcdBinary())
             .warningIfReadOnly(warning -> warnings.append(' ').append(Formats.sentence(warning)));
-    DrillReport report = runner.run(drill.of(cluster.repository().source(lineage))).report();
+    DrillReport report =
+        runner.run(drill.of(new RepositorySource(cluster.repository(), lineage))).report();
     String revision = "revision " + Formats.number(report.transfer().revision());
     if (!report.proved()) {
       return "The drill did not pass at " + revision + ".";

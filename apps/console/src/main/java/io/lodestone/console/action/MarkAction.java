@@ -6,7 +6,9 @@ import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Mark;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.notes.Marks;
 import java.io.IOException;
 import java.util.List;
 
@@ -43,7 +45,8 @@ record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Acti
 
   @Override
   public ActionPlan plan() throws IOException {
-    RestorePlan plan = cluster.repository().source(moment.lineage()).at(moment.revision()).plan();
+    RestorePlan plan =
+        new RepositorySource(cluster.repository(), moment.lineage()).at(moment.revision()).plan();
     String held = "this point's base and changes (" + Formats.bytes((double) plan.bytes()) + ")";
     return ActionPlan.of(
             keeps
@@ -65,10 +68,12 @@ record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Acti
 
   private String write() throws IOException {
     if (!keeps) {
-      cluster.repository().unmark(moment.lineage(), moment.revision());
+      new Marks(cluster.repository().log(moment.lineage())).remove(moment.revision());
       return "The mark has been removed.";
     }
-    Mark mark = cluster.repository().mark(moment.lineage(), moment.revision(), cluster.clock());
+    Mark mark =
+        new Marks(cluster.repository().log(moment.lineage()))
+            .add(moment.revision(), cluster.clock());
     return "Revision " + Formats.number(mark.revision()) + " will be kept.";
   }
 }

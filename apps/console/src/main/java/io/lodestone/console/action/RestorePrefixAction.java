@@ -11,6 +11,7 @@ import io.lodestone.console.request.Parameters;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.deletions.Deletion;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.KeysOperation;
@@ -128,7 +129,9 @@ final class RestorePrefixAction implements Action {
         plan.lineage().filter(any -> !cluster.hasOnlySnapshot()).orElse(point.lineage());
     long revision = plan.expected().revision();
     // The operation is told its lineage, so it does not refuse a diverged member's point.
-    cluster.resolver(parameters).checkRestorable(cluster.repository().source(lineage).at(revision));
+    cluster
+        .resolver(parameters)
+        .checkRestorable(new RepositorySource(cluster.repository(), lineage).at(revision));
     undone = plan.deletions();
     point = point.resolved(lineage, revision, undone, plan.point().undo());
     return plan;
@@ -230,7 +233,8 @@ final class RestorePrefixAction implements Action {
       Moment moment = Moment.toRestore(cluster, parameters);
       return Restore.from(
           RestoreSource.of(
-              moment.label(), cluster.repository().source(moment.lineage()).at(moment.revision())));
+              moment.label(),
+              new RepositorySource(cluster.repository(), moment.lineage()).at(moment.revision())));
     }
     RepositorySettings settings = cluster.backupConfig().repository();
     BackupRepository repository =

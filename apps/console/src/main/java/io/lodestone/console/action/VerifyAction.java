@@ -6,6 +6,8 @@ import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.verify.RepositoryVerifier;
 import java.io.IOException;
 import java.util.List;
 
@@ -28,7 +30,8 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
 
   @Override
   public ActionPlan plan() throws IOException {
-    RepositoryDescription.LineageDescription backup = cluster.repository().describe(lineage);
+    RepositoryDescription.LineageDescription backup =
+        RepositoryDescriber.describe(cluster.repository(), lineage);
     return ActionPlan.of(
             "Reads "
                 + Formats.count(backup.objects(), "object")
@@ -42,9 +45,10 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
   @Override
   public String run(JobRunner runner) throws IOException, InterruptedException {
     VerifyReport report =
-        cluster
-            .repository()
-            .verify(lineage, (objects, bytes) -> runner.progress(read(objects, bytes) + " read"));
+        RepositoryVerifier.verify(
+            cluster.repository(),
+            lineage,
+            (objects, bytes) -> runner.progress(read(objects, bytes) + " read"));
     if (!report.isIntact()) {
       VerifyReport.Problem first = report.problems().get(0);
       throw new LodestoneException(

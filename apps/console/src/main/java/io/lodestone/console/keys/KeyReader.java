@@ -206,7 +206,7 @@ public final class KeyReader implements AutoCloseable {
   }
 
   public BackupContents contents(Cluster cluster, Lineage lineage) throws IOException {
-    return cluster.repository().withReadCache().contents(lineage, spoolDirectory);
+    return new BackupContents(cluster.repository().withReadCache(), lineage, spoolDirectory);
   }
 
   public Path spoolDirectory() {

@@ -15,6 +15,7 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.settings.Numbers;
 import io.lodestone.settings.Times;
 import java.io.IOException;
@@ -89,9 +90,7 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
 
   public static Moment newest(Cluster cluster, Lineage lineage) throws IOException {
     LogTail tail =
-        cluster
-            .repository()
-            .tail(lineage)
+        LogTail.read(cluster.repository().log(lineage))
             .orElseThrow(
                 () ->
                     RequestException.notFound(
@@ -107,14 +106,13 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
             .flatMap(BackupHealth::verdict)
             .filter(verdict -> verdict.lineage().equals(lineage));
     Repository repository = cluster.repository();
-    return repository.restorable(polled.isPresent() ? polled.get() : repository.verdict(lineage));
+    return RepositoryDescriber.restorable(
+        repository, polled.isPresent() ? polled.get() : BackupVerdict.read(repository, lineage));
   }
 
   /** Says how far this moment's backup reaches, if it is behind its cluster. */
   public Optional<String> lag(Cluster cluster) throws IOException {
-    return cluster
-        .repository()
-        .tail(lineage)
+    return LogTail.read(cluster.repository().log(lineage))
         .flatMap(tail -> tail.describeLag(cluster.clock().instant()));
   }
 

@@ -16,11 +16,16 @@ import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.state.SeenEntries;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.restore.archive.NotARepositoryException;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
@@ -183,7 +188,8 @@ final class BackupPoller {
             || (id.isPresent() && !id.equals(health.lineage().map(Lineage::clusterId)))
             || (verdictIsDue && opened.hasNextTimeline(health.lineage().orElseThrow()));
     Optional<Lineage> lineage = refresh ? findLineage(opened, id) : health.lineage();
-    Optional<LogTail> tail = lineage.isPresent() ? opened.tail(lineage.get()) : Optional.empty();
+    Optional<LogTail> tail =
+        lineage.isPresent() ? LogTail.read(opened.log(lineage.get())) : Optional.empty();
     if (tail.isEmpty()) {
       return BackupHealth.empty(
           members.members().isEmpty() ? Optional.empty() : Optional.of(clock.instant()));
@@ -198,7 +204,10 @@ final class BackupPoller {
             : health.verdict().orElseThrow();
     boolean sameDamage =
         health.verdict().map(BackupVerdict::damage).equals(Optional.of(verdict.damage()));
-    List<Range> ranges = refresh || !sameDamage ? opened.restorable(verdict) : health.restorable();
+    List<Range> ranges =
+        refresh || !sameDamage
+            ? RepositoryDescriber.restorable(opened, verdict)
+            : health.restorable();
     return new BackupHealth(
         Optional.of(clock.instant()),
         lineage,
@@ -208,7 +217,7 @@ final class BackupPoller {
             .filter(seen -> !members.isDown())
             .flatMap(seen -> recoveryPoint(seen, tail.get(), verdict)),
         verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED) ? ranges : upTo(tail.get(), ranges),
-        (refresh ? opened.lastProof(lineage.get()) : health.proof())
+        (refresh ? new DrillProofs(opened.log(lineage.get())).last() : health.proof())
             .filter(proof -> verdict.proved().isPresent()),
         Optional.of(verdict),
         refresh && !verdict.has(BackupVerdict.Kind.UNREADABLE)
@@ -236,13 +245,13 @@ final class BackupPoller {
   private BackupVerdict audited(Repository opened, Lineage lineage, LogTail tail)
       throws IOException {
     if (BackupHealth.activeWriter(tail.writer(), clock.instant()).isPresent()) {
-      BackupVerdict recorded = opened.verdict(lineage);
+      BackupVerdict recorded = BackupVerdict.read(opened, lineage);
       if (!recorded.isStale(clock.instant())) {
         return recorded;
       }
     }
     if (!audit.containsKey(lineage)) {
-      audit = Map.of(lineage, opened.audit(lineage, clock));
+      audit = Map.of(lineage, new BackupAudit(opened, lineage, clock));
     }
     return audit.get(lineage).run();
   }
@@ -257,7 +266,7 @@ final class BackupPoller {
     if (id.isPresent()) {
       Optional<Lineage> newest = opened.newest(id.get());
       if (newest.isPresent() && !newest.equals(health.lineage())) {
-        opened.ownership(configured, cluster.connection()::range).requireOwn(newest.get());
+        new Ownership(opened, configured, cluster.connection()::range).requireOwn(newest.get());
       }
       return newest;
     }
@@ -266,12 +275,13 @@ final class BackupPoller {
         return Optional.empty();
       }
       Lineage current =
-          opened
-              .forCluster(Optional.of(configured))
-              .warningTo(warning -> {})
-              .resolver(clock)
+          new LineageResolver(
+                  opened.forCluster(Optional.of(configured)).warningTo(warning -> {}), clock)
               .current();
-      boolean certain = !shared || snapshot || opened.owner(current).recognizes(configured);
+      boolean certain =
+          !shared
+              || snapshot
+              || new OwnerRecords(opened.origins()).read(current).recognizes(configured);
       return certain ? Optional.of(current) : Optional.empty();
     } catch (LineageChoiceException e) {
       return Optional.empty(); // The page of backups offers them all.

@@ -9,6 +9,7 @@ import io.lodestone.console.config.ClusterConfig.BackupConfig;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
@@ -171,7 +172,7 @@ public final class Cluster {
   /** Audits a lineage now. One that has ended is neither late nor rolled back. */
   public BackupVerdict backupVerdict(Lineage lineage) throws IOException {
     Instant asked = clock().instant();
-    BackupVerdict audited = repository().audit(lineage, clock()).run();
+    BackupVerdict audited = new BackupAudit(repository(), lineage, clock()).run();
     boolean isCurrent = backupHealth().flatMap(BackupHealth::lineage).equals(Optional.of(lineage));
     return isCurrent ? backup.orElseThrow().readJudge(lineage).judge(audited, asked) : audited;
   }
@@ -212,7 +213,7 @@ public final class Cluster {
       throws IOException {
     Lineage lineage = lineage(parameters);
     LineageResolver resolver =
-        repository().warningTo(warnings).resolver(clock).ofCluster(lineage.clusterId());
+        new LineageResolver(repository().warningTo(warnings), clock).ofCluster(lineage.clusterId());
     return resolver.naming(parameters.text("lineage"));
   }
 

@@ -8,12 +8,17 @@ import io.lodestone.console.text.Formats;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -113,7 +118,8 @@ public record BackupsPage(
     Map<Lineage, String> contents = new HashMap<>();
     for (Lineage lineage :
         lineages.size() > 1 && lineages.size() <= MOST_DESCRIBED ? lineages : List.<Lineage>of()) {
-      contents.put(lineage, cluster.repository().resolver(cluster.clock()).describe(lineage));
+      contents.put(
+          lineage, new LineageResolver(cluster.repository(), cluster.clock()).describe(lineage));
     }
     return new BackupsPage(
         address,
@@ -127,7 +133,7 @@ public record BackupsPage(
   private static Backup backup(Cluster cluster, Lineage lineage) throws IOException {
     Repository repository = cluster.repository();
     Instant now = cluster.clock().instant();
-    LineageDescription described = repository.describe(lineage);
+    LineageDescription described = RepositoryDescriber.describe(repository, lineage);
     BackupVerdict verdict = cluster.backupVerdict(lineage);
     // Nothing expires while the newest point is damaged or missing.
     Optional<RetentionPolicy> keep =
@@ -140,12 +146,12 @@ public record BackupsPage(
                         && !verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED));
     Optional<ExpiryPlan> expiry =
         keep.isPresent()
-            ? Optional.of(repository.planExpiry(lineage, keep.get(), now))
+            ? Optional.of(new ExpiryPlanner(repository.log(lineage)).plan(keep.get(), now))
             : Optional.empty();
     return new Backup(
         lineage,
         verdict,
-        repository.restorable(verdict).stream().map(Span::of).toList(),
+        RepositoryDescriber.restorable(repository, verdict).stream().map(Span::of).toList(),
         described.gaps().stream()
             .map(
                 gap -> new Span(gap.firstRevision(), gap.lastRevision(), gap.after(), gap.before()))
@@ -157,9 +163,9 @@ public record BackupsPage(
                         gone.firstRevision(), gone.lastRevision(), gone.after(), gone.before()))
             .toList(),
         described.bases().stream().map(base -> base(base, expiry)).toList(),
-        repository.marks(lineage),
-        repository
-            .lastProof(lineage)
+        new Marks(repository.log(lineage)).list(),
+        new DrillProofs(repository.log(lineage))
+            .last()
             .map(
                 proof ->
                     new Proof(proof.revision(), proof.provedAt(), proof.source(), proof.seconds())),

@@ -18,6 +18,7 @@ import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.deletions.DeletionIncident;
+import io.lodestone.repository.notes.Marks;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -76,7 +77,7 @@ public record MomentsPage(
     KeyReader keys = request.services().keys();
     List<RepositoryDescription.Range> restorable = Moment.restorable(cluster, lineage);
     Optional<Timeline> timeline = Timeline.of(restorable);
-    Optional<LogTail> tail = cluster.repository().tail(lineage);
+    Optional<LogTail> tail = LogTail.read(cluster.repository().log(lineage));
     if (timeline.isEmpty() || tail.isEmpty()) {
       return new MomentsPage(List.of(), true, List.of(), false, DeletionList.NONE);
     }
@@ -86,10 +87,11 @@ public record MomentsPage(
         new ArrayList<>(found.items().stream().map(MomentsPage::before).toList());
     KeyRange all = KeyRange.prefix(cluster.config().rootPrefix());
     for (Mark mark :
-        cluster.repository().marks(lineage).stream()
-            .sorted(Comparator.comparingLong(Mark::revision).reversed())
-            .limit(MOST_MARKS)
-            .toList()) {
+        new Marks(cluster.repository().log(lineage))
+            .list().stream()
+                .sorted(Comparator.comparingLong(Mark::revision).reversed())
+                .limit(MOST_MARKS)
+                .toList()) {
       moments.add(
           of(
               mark,

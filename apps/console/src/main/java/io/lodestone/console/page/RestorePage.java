@@ -13,7 +13,9 @@ import io.lodestone.console.text.ShellCommand;
 import io.lodestone.repository.LaterLineages;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.plan.RecoveryPlan;
@@ -84,7 +86,8 @@ public record RestorePage(
     Parameters parameters = request.parameters();
     Moment moment = request.momentToRestore();
     Moment newest = Moment.newest(cluster, moment.lineage());
-    RestorePlan plan = cluster.repository().source(moment.lineage()).at(moment.revision()).plan();
+    RestorePlan plan =
+        new RepositorySource(cluster.repository(), moment.lineage()).at(moment.revision()).plan();
     Target target =
         parameters
             .choice("target", Target.class)
@@ -118,9 +121,8 @@ public record RestorePage(
         plan.baseAt(),
         plan.objects(),
         plan.bytes(),
-        cluster
-            .repository()
-            .lastProof(moment.lineage())
+        new DrillProofs(cluster.repository().log(moment.lineage()))
+            .last()
             .map(proof -> proof.secondsFor(plan.bytes()))
             .orElse(OptionalDouble.empty()),
         newest.revision() - plan.revision(),
@@ -142,7 +144,8 @@ public record RestorePage(
   /** Returns the backup's voters as {@code --initial-cluster} takes them; empty unless certain. */
   private static String recordedMembers(Cluster cluster, Moment moment)
       throws IOException, InterruptedException {
-    RecordedMembers members = RecordedMembers.newest(cluster.repository().source(moment.lineage()));
+    RecordedMembers members =
+        RecordedMembers.newest(new RepositorySource(cluster.repository(), moment.lineage()));
     return members.reliable() ? InitialCluster.format(members.namedVoters()) : "";
   }
 

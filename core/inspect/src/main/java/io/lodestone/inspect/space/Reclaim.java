@@ -19,7 +19,9 @@ import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.KeysetCheck;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -265,14 +267,15 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
 
   private static long backupEnd(EtcdConnection cluster, KnownBackup backup) throws IOException {
     Optional<Lineage> lineage =
-        backup
-            .repository()
-            .newestOwnedBy(
-                Lineage.history(cluster.clusterId(), backup.prefix()),
+        new Ownership(
+                backup.repository(),
                 ConfiguredCluster.here(Optional.empty(), cluster.endpoints()),
-                cluster::range);
+                cluster::range)
+            .newest(Lineage.history(cluster.clusterId(), backup.prefix()));
     Optional<LogTail> tail =
-        lineage.isPresent() ? backup.repository().tail(lineage.get()) : Optional.empty();
+        lineage.isPresent()
+            ? LogTail.read(backup.repository().log(lineage.get()))
+            : Optional.empty();
     // The cluster is asked after the backup, which therefore cannot be ahead of it.
     if (tail.isEmpty() || tail.get().revision() > cluster.revision()) {
       throw new LodestoneException(
@@ -284,7 +287,7 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
     }
     if (backup.repository().cipher().newest().isPresent()) {
       // A lineage that these keys cannot read is somebody else's, such as a copy.
-      KeysetCheck.require(backup.repository().source(lineage.orElseThrow()));
+      KeysetCheck.require(new RepositorySource(backup.repository(), lineage.orElseThrow()));
     }
     return tail.get().revision();
   }

@@ -107,7 +107,8 @@ public final class SelectedObjects implements AutoCloseable {
     /** The objects before one of their deletions; empty if the backup has no such deletion. */
     public Optional<SelectedObjects> before(ObjectQuery query, DeletionChoice choice)
         throws IOException {
-      try (SelectedObjects newest = at(repository.source(resolver.current()), query)) {
+      try (SelectedObjects newest =
+          at(new RepositorySource(repository, resolver.current()), query)) {
         return search(query, newest, choice, part -> true);
       }
     }
@@ -163,7 +164,7 @@ public final class SelectedObjects implements AutoCloseable {
     }
 
     private SelectedObjects at(RepositorySource point, ObjectQuery query) throws IOException {
-      BackupContents contents = repository.contents(point.lineage(), spool);
+      BackupContents contents = new BackupContents(repository, point.lineage(), spool);
       BackupState state =
           point.until().isPresent() ? contents.at(point.until().getAsLong()) : contents.newest();
       return open(point.lineage(), contents, state, query, Optional.empty());

@@ -5,6 +5,7 @@ import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.KeysetCheck;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ObjectStore;
@@ -87,7 +88,7 @@ public record MachineKeysets(
     if (!isNew) {
       Repository existing = Repository.open(store, keys);
       List<Lineage> lineages = existing.lineages();
-      KeysetCheck.require(existing.source(lineages.get(lineages.size() - 1)));
+      KeysetCheck.require(new RepositorySource(existing, lineages.get(lineages.size() - 1)));
     }
     return Optional.of(keys);
   }

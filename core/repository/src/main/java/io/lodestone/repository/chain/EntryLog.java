@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.EntryHeader;
@@ -104,6 +105,10 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
 
   public LineageObjectNames names() {
     return names;
+  }
+
+  public Lineage lineage() {
+    return Lineage.parse(names().lineage()).orElseThrow();
   }
 
   public ObjectStore store() {

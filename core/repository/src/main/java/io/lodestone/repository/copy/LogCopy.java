@@ -221,7 +221,7 @@ final class LogCopy {
             .filter(later -> later.seq() > next)
             .findFirst();
     if (base.isEmpty()) {
-      listener.record(from, List.of(damage));
+      listener.recordNew(from, List.of(damage));
       throw failure;
     }
     listener.found(

@@ -10,6 +10,7 @@ import io.lodestone.repository.RecoveryTarget.Incident;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.Undo;
 import io.lodestone.repository.deletions.Bursts.Grouping;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
@@ -139,9 +140,8 @@ public final class DeletionFinder {
    * worth its cost for a named key, and after a revision that the alarm has marked.
    */
   private boolean mayHaveDeleted(DeletionScope scope, RecoverableRange before) throws IOException {
-    return log.repository().marks(log.lineage()).stream()
-            .map(Mark::revision)
-            .anyMatch(before::covers)
+    return new Marks(log.repository().log(log.lineage()))
+            .list().stream().map(Mark::revision).anyMatch(before::covers)
         || (scope.head().isPresent()
             && log.contents().at(before.end().revision()).has(scope.head().get()));
   }

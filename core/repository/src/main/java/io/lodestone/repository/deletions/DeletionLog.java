@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.deletions.Bursts.Grouping;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -37,8 +38,8 @@ record DeletionLog(
 
   static DeletionLog open(Repository repository, Lineage lineage, Path spool, int objectsAhead)
       throws IOException {
-    RecoveryPointIndex index = repository.source(lineage).recoveryPoints();
-    BackupContents contents = repository.contents(lineage, spool);
+    RecoveryPointIndex index = new RepositorySource(repository, lineage).recoveryPoints();
+    BackupContents contents = new BackupContents(repository, lineage, spool);
     return new DeletionLog(repository, lineage, index, contents, spool, objectsAhead);
   }
 

@@ -4,6 +4,8 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.notes.Marks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,7 @@ public record DeletionReports(Repository repository, Lineage lineage) {
   /** Returns the last reports, the oldest first. Reads no part of the log. */
   public List<DeletionIncident> list() throws IOException {
     NavigableMap<Long, DeletionIncident> reports = new TreeMap<>(byRevision());
-    for (Mark mark : repository.marks(lineage)) {
+    for (Mark mark : new Marks(repository.log(lineage)).list()) {
       if (mark.until().isPresent()) {
         reports.putIfAbsent(
             mark.revision(), new DeletionIncident(mark.revision(), mark.markedAt(), UNNAMED));
@@ -60,6 +62,6 @@ public record DeletionReports(Repository repository, Lineage lineage) {
   }
 
   private LineageNotes notes() {
-    return repository.source(lineage).notes();
+    return new RepositorySource(repository, lineage).notes();
   }
 }

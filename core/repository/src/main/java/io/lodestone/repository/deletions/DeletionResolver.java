@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.Undo;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
 import java.io.IOException;
@@ -64,7 +66,7 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
    */
   public void requireNewestIsMeant(ByteString prefix, long lacking) throws IOException {
     Lineage lineage = resolver.current();
-    String newest = Long.toString(repository.contents(lineage, spool).newestRevision());
+    String newest = Long.toString(new BackupContents(repository, lineage, spool).newestRevision());
     String text =
         "the backup's newest state, with " + Quantities.count(lacking, "key") + " to write";
     List<Candidate> candidates = new ArrayList<>(List.of(new Candidate(lineage, newest, text)));
@@ -86,10 +88,12 @@ public record DeletionResolver(Repository repository, LineageResolver resolver, 
   private void announce(StateBeforeDeletion state) throws IOException {
     try {
       if (state.deletions().isEmpty()) {
-        resolver.checkRestorable(repository.source(state.lineage()).at(state.revision()));
+        resolver.checkRestorable(
+            new RepositorySource(repository, state.lineage()).at(state.revision()));
       }
       for (Deletion deletion : state.deletions()) {
-        resolver.checkRestorable(repository.source(deletion.lineage()).at(deletion.before()));
+        resolver.checkRestorable(
+            new RepositorySource(repository, deletion.lineage()).at(deletion.before()));
         resolver.warn(
             "using revision "
                 + deletion.before()

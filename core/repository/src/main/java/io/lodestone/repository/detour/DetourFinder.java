@@ -140,7 +140,7 @@ final class DetourFinder {
     if (damage.isEmpty()) {
       return index.notCaptured("revision " + revision);
     }
-    listener.record(index.log(), List.copyOf(damage));
+    listener.recordNew(index.log(), List.copyOf(damage));
     // The older way may end at a gap or at expired entries, so that its obstacle is no damage.
     Damage cause =
         nearest

@@ -2,6 +2,8 @@ package io.lodestone.repository.detour;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.notes.DamageListener;
@@ -22,6 +24,12 @@ public record LineageReader(Supplier<EntryLog> logs, Optional<DamageListener> li
   /** A reader that takes no detour and uses no second repository. */
   public static LineageReader strict(EntryLog log) {
     return new LineageReader(log::reopened, Optional.empty());
+  }
+
+  /** Returns a reader that avoids damage, also by way of second repositories. */
+  public static LineageReader of(Repository repository, Lineage lineage) {
+    return new LineageReader(
+        () -> repository.mirroredLog(lineage), Optional.of(repository.damage()));
   }
 
   public EntryLog log() {

@@ -4,9 +4,11 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.Optional;
@@ -30,7 +32,7 @@ public record JournalTail(Journal journal, Repository repository) {
   public boolean isLogOpen() throws IOException {
     Lineage lineage = journal.lineage();
     return repository.newest(lineage.clusterId()).equals(Optional.of(lineage))
-        && !repository.verdict(lineage).has(BackupVerdict.Kind.NEWEST_DAMAGED);
+        && !BackupVerdict.read(repository, lineage).has(BackupVerdict.Kind.NEWEST_DAMAGED);
   }
 
   /** Whether the journal contains the log's end, so that both have the same history. */
@@ -49,13 +51,14 @@ public record JournalTail(Journal journal, Repository repository) {
 
   private Optional<JournalReplay> after(ResumePosition.End end) throws IOException {
     // Another agent may have repaired the backup, while the journal has a diverged member's data.
-    boolean agreed = repository.memberChecks(journal.lineage()).read().divergences().isEmpty();
+    boolean agreed =
+        new MemberChecks(repository.log(journal.lineage())).read().divergences().isEmpty();
     return JournalReplay.after(journal, end, agreed ? lastChange(end) : Optional.empty());
   }
 
   private Optional<RevisionRecord> lastChange(ResumePosition.End end) {
     try {
-      return repository.lastChange(journal.lineage(), end.revision());
+      return SelectedRows.lastChange(repository.log(journal.lineage()), end.revision());
     } catch (IOException | LodestoneException e) {
       LoggerFactory.getLogger(JournalTail.class)
           .atWarn()
@@ -66,6 +69,6 @@ public record JournalTail(Journal journal, Repository repository) {
   }
 
   private Optional<ResumePosition.End> logEnd() throws IOException {
-    return repository.lastPosition(journal.lineage()).flatMap(ResumePosition::end);
+    return ResumePosition.last(repository.log(journal.lineage())).flatMap(ResumePosition::end);
   }
 }

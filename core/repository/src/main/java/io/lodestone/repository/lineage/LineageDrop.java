@@ -44,8 +44,12 @@ public final class LineageDrop {
     }
   }
 
-  /** Returns the number of objects that were deleted. */
-  public static long delete(EntryLog log) throws IOException {
+  /**
+   * Deletes a lineage for good, and returns the number of its objects. Fails while an agent writes
+   * it, and if it has marked revisions.
+   */
+  public static long drop(EntryLog log, Instant now) throws IOException {
+    requireDead(log, now);
     ObjectStore store = log.store();
     String root = log.names().root();
     // A proposal that stayed would become an entry of the next lineage with this name.

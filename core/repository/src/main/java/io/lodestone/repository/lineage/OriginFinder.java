@@ -3,6 +3,8 @@ package io.lodestone.repository.lineage;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.Succession.Position;
 import io.lodestone.repository.format.BaseHeaderFields;
@@ -18,7 +20,6 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
-import io.lodestone.repository.write.ResumePositionFinder;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Instant;
@@ -54,10 +55,37 @@ public final class OriginFinder {
   /** The lineages that were begun before this one, the one that was written last first. */
   private final List<Candidate> candidates = new ArrayList<>();
 
-  public OriginFinder(Origins origins, Lineage lineage, EntryHeader base) {
+  private OriginFinder(Origins origins, Lineage lineage, EntryHeader base) {
     this.origins = origins;
     this.lineage = lineage;
     this.base = base;
+  }
+
+  /**
+   * Records how a lineage relates to the others, unless that is recorded or it has no base yet.
+   * Reads its oldest base if there are others. Returns whether the record exists now.
+   *
+   * @param source names the agent's host and the cluster's endpoints
+   */
+  public static boolean record(Repository repository, Lineage lineage, String source)
+      throws IOException {
+    Origins origins = repository.origins();
+    if (origins.recorded(lineage).isPresent()) {
+      return true;
+    }
+    Optional<RecoverableRange> oldest =
+        RecoveryPointIndex.read(repository.log(lineage))
+            .without(new CheckResults(repository.log(lineage)).damage())
+            .recoverable()
+            .stream()
+            .findFirst();
+    if (oldest.isPresent()) {
+      origins.record(
+          lineage,
+          new OriginFinder(origins, lineage, oldest.get().base())
+              .find(repository.lineages(), source));
+    }
+    return oldest.isPresent();
   }
 
   /**
@@ -65,7 +93,7 @@ public final class OriginFinder {
    *
    * @param source the agent's host and endpoints, by which a cluster with a new id is recognized
    */
-  public LineageOrigin find(List<Lineage> all, String source) throws IOException {
+  private LineageOrigin find(List<Lineage> all, String source) throws IOException {
     List<Succession> successions = all.size() > 1 ? new SuccessionLog(origins).read() : List.of();
     collect(all, successions);
     Optional<Succession> announced = announcement(successions);
@@ -313,7 +341,7 @@ public final class OriginFinder {
       return false;
     }
     try {
-      ResumePositionFinder.requireVouched(origins.log(before.lineage()), before.index().lastSeq());
+      ResumePosition.requireVouched(origins.log(before.lineage()), before.index().lastSeq());
       return false;
     } catch (LodestoneException e) {
       SharedHistory.requireReachable(e);

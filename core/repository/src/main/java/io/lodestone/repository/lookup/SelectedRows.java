@@ -18,6 +18,7 @@ import io.lodestone.repository.format.KeySearch;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -79,6 +80,22 @@ public final class SelectedRows implements AutoCloseable {
 
   public SelectedRows(EntryLog log, Query query) {
     this(log, query, query.keys().map(KeyRanges::of), false);
+  }
+
+  /** The last change of a key in a revision; empty if a base has compacted it away. */
+  public static Optional<RevisionRecord> lastChange(EntryLog log, long revision)
+      throws IOException {
+    RecoveryPointIndex index = RecoveryPointIndex.read(log, range -> range.covers(revision));
+    long seq = index.lastNeeded(index.covering(revision), revision);
+    Optional<RevisionRecord> last = Optional.empty();
+    try (SelectedRows rows =
+        new SelectedRows(log, new Query(Optional.empty(), seq, seq, revision - 1, revision))) {
+      for (Optional<RevisionRecord> row = rows.nextRow(); row.isPresent(); row = rows.nextRow()) {
+        last = row;
+      }
+    }
+    // The row by which a restore has raised the revision has no key.
+    return last.filter(row -> !row.key().isEmpty());
   }
 
   private SelectedRows(EntryLog log, Query query, Optional<KeyRanges> keys, boolean newestOnly) {

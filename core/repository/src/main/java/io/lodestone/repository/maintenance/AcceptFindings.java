@@ -5,13 +5,21 @@ import io.lodestone.api.Operation;
 import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
+import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupRollback;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.BackupVerdict.Finding;
 import io.lodestone.repository.BackupVerdict.Kind;
+import io.lodestone.repository.LateRevisionFinder;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RollbackCheck;
 import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.Successions;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.LineageOrigin;
+import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.state.SeenEntries;
 import java.io.IOException;
 import java.time.Clock;
@@ -64,8 +72,10 @@ public record AcceptFindings(
     Optional<SeenEntry> seen = seen();
     return new Planned(
         new Target.Backup(repository.location()),
-        repository.audit(lineage, clock).run(),
-        seen.isPresent() ? repository.rollbackCheck(clock).find(seen.get()) : Optional.empty());
+        new BackupAudit(repository, lineage, clock).run(),
+        seen.isPresent()
+            ? new RollbackCheck(repository, clock).find(seen.get())
+            : Optional.empty());
   }
 
   /** A rollback may have removed the whole history that the machine has seen. */
@@ -79,15 +89,31 @@ public record AcceptFindings(
 
   @Override
   public Result act(Planned plan, Consent consent) throws IOException {
-    repository.accept(lineage);
+    accept(repository, lineage);
     if (plan.verdict().has(Kind.HISTORY_DAMAGED)) {
-      repository.acceptDamage(plan.verdict());
+      new CheckResults(repository.log(plan.verdict().lineage()))
+          .acceptDamage(plan.verdict().damage());
     }
-    List<Lineage> replaced = repository.successions().recordChoice(lineage, clock.instant());
+    List<Lineage> replaced = new Successions(repository).recordChoice(lineage, clock.instant());
     if (plan.rollback().isPresent()) {
       memory.orElseThrow().forget(plan.rollback().get().missing());
     }
-    return new Result(repository.audit(lineage, clock).run().findings(), replaced);
+    return new Result(new BackupAudit(repository, lineage, clock).run().findings(), replaced);
+  }
+
+  /**
+   * Records that a person knows of the loss of data or the damage with which a lineage began. The
+   * verdict no longer shows it, and restores take the lineage without asking. The same goes for
+   * differences from snapshots, and for revisions that were read from a diverged member.
+   */
+  public static void accept(Repository repository, Lineage lineage) throws IOException {
+    new SnapshotComparisons(repository.log(lineage)).accept();
+    new MemberChecks(repository.log(lineage)).accept();
+    Optional<LineageOrigin> origin = repository.origins().of(lineage);
+    if (origin.isPresent()) {
+      repository.origins().record(lineage, origin.get().accept());
+    }
+    new LateRevisionFinder(repository, lineage).find().accept().record(repository.log(lineage));
   }
 
   @Override

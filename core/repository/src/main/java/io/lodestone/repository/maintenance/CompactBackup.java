@@ -9,6 +9,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.retention.LogCompactor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ public record CompactBackup(Repository repository, Lineage lineage, WriterSettin
   @Override
   public CompactionReport act(LogEnd plan, Consent consent)
       throws IOException, InterruptedException {
-    return repository.compact(lineage, CompactionLevels.DEFAULT, settings);
+    return LogCompactor.compact(repository, lineage, CompactionLevels.DEFAULT, settings);
   }
 
   @Override

@@ -9,7 +9,9 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.lineage.LineageDrop;
 import io.lodestone.repository.state.SeenEntries;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
@@ -32,13 +34,15 @@ public record DropLineage(Repository repository, Lineage lineage, SeenEntries me
 
   @Override
   public Planned plan() throws IOException {
-    repository.requireDroppable(lineage, clock);
-    return new Planned(new Target.Backup(repository.location()), repository.describe(lineage));
+    LineageDrop.requireDead(repository.log(lineage), clock.instant());
+    return new Planned(
+        new Target.Backup(repository.location()),
+        RepositoryDescriber.describe(repository, lineage));
   }
 
   @Override
   public Long act(Planned plan, Consent consent) throws IOException {
-    long deleted = repository.drop(lineage, clock);
+    long deleted = LineageDrop.drop(repository.log(lineage), clock.instant());
     Optional<SeenEntry> seen = memory.find(repository.location(), Optional.empty(), lineage);
     if (seen.isPresent() && seen.get().lineage().equals(lineage)) {
       memory.forget(seen.get());

@@ -15,6 +15,9 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.retention.Expiry;
+import io.lodestone.repository.retention.ExpiryPlanner;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -78,11 +81,11 @@ public final class ExpireBackup implements Operation<ExpireBackup.Planned, List<
 
   @Override
   public Planned plan() throws IOException {
-    ExpiryPlan current = repository.planExpiry(lineage, keep, clock.instant());
+    ExpiryPlan current = new ExpiryPlanner(repository.log(lineage)).plan(keep, clock.instant());
     List<ExpiryPlan> all = new ArrayList<>(List.of(current));
     List<Earlier> earlier = new ArrayList<>();
     if (withPredecessors) {
-      PredecessorRetention retention = repository.predecessors(lineage);
+      PredecessorRetention retention = new PredecessorRetention(repository, lineage);
       for (Predecessor one : retention.list()) {
         Optional<ExpiryPlan> plan = retention.plan(one, keep, clock.instant());
         earlier.add(new Earlier(one, plan));
@@ -92,7 +95,7 @@ public final class ExpireBackup implements Operation<ExpireBackup.Planned, List<
     Map<Lineage, List<Range>> restorable = new HashMap<>();
     for (ExpiryPlan plan : all) {
       if (!plan.stale().isEmpty()) {
-        restorable.put(plan.lineage(), repository.restorable(plan.lineage()));
+        restorable.put(plan.lineage(), RepositoryDescriber.restorable(repository, plan.lineage()));
       }
     }
     return new Planned(new Target.Backup(repository.location()), current, earlier, restorable);
@@ -101,13 +104,13 @@ public final class ExpireBackup implements Operation<ExpireBackup.Planned, List<
   @Override
   public List<ExpiryReport> act(Planned plan, Consent consent) throws IOException {
     List<ExpiryReport> done = new ArrayList<>();
-    done.add(repository.expire(plan.current(), keep, clock));
+    done.add(Expiry.run(repository, plan.current(), keep, clock));
     // That expiry may have found damage, after which the earlier lineages must stay.
     List<Predecessor> present =
-        plan.earlier().isEmpty() ? List.of() : repository.predecessors(lineage).list();
+        plan.earlier().isEmpty() ? List.of() : new PredecessorRetention(repository, lineage).list();
     for (Earlier one : plan.earlier()) {
       if (one.plan().isPresent() && present.contains(one.predecessor())) {
-        done.add(repository.expire(one.plan().get()));
+        done.add(Expiry.run(repository, one.plan().get()));
       }
     }
     return done;
@@ -147,7 +150,7 @@ public final class ExpireBackup implements Operation<ExpireBackup.Planned, List<
   }
 
   private Optional<Shortfall> findLost(ExpiryPlan done, List<Range> before) throws IOException {
-    List<Range> after = repository.restorable(done.lineage());
+    List<Range> after = RepositoryDescriber.restorable(repository, done.lineage());
     Stream<Long> marked =
         done.marks().stream().filter(mark -> !mark.hasRunOut(clock.instant())).map(Mark::revision);
     return Stream.concat(done.kept().stream().map(ExpiryPlan.Kept::lastRevision), marked)

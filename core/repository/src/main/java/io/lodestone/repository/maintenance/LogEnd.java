@@ -17,7 +17,7 @@ public record LogEnd(Target.Backup backup, long revision) implements Plan {
   static LogEnd of(Repository repository, Lineage lineage) throws IOException {
     return new LogEnd(
         new Target.Backup(repository.location()),
-        repository.tail(lineage).map(LogTail::revision).orElse(0L));
+        LogTail.read(repository.log(lineage)).map(LogTail::revision).orElse(0L));
   }
 
   @Override

@@ -1,16 +1,26 @@
 package io.lodestone.repository.maintenance;
 
 import io.lodestone.api.Consent;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Shortfall;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.WriterSilence;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.storage.LockRenewal;
+import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Builds a new base from the newest one and the log after it. The result says whether one was
@@ -32,10 +42,7 @@ public record SynthesizeBase(
       WriterIdentity holder,
       WriterSettings settings,
       Path spoolDirectory) {
-    this(
-        repository,
-        lineage,
-        () -> repository.synthesizeBase(lineage, holder, settings, spoolDirectory));
+    this(repository, lineage, () -> build(repository, lineage, holder, settings, spoolDirectory));
   }
 
   @Override
@@ -48,9 +55,41 @@ public record SynthesizeBase(
     return writer.perform();
   }
 
+  /**
+   * Takes over the newest timeline of a lineage's cluster, and appends a base that is computed from
+   * its newest base and the log after it; see {@link RepositoryWriter#synthesizeBase}. Fails with
+   * {@link RepositoryHeldException} while an agent writes.
+   */
+  public static boolean build(
+      Repository repository,
+      Lineage lineage,
+      WriterIdentity holder,
+      WriterSettings settings,
+      Path spoolDirectory)
+      throws IOException, InterruptedException {
+    RecoveryPointIndex history = RecoveryPointIndex.read(repository.log(lineage));
+    RecoverableRange newest = history.newest().orElseThrow(history::empty);
+    if (newest.base().state().revision() == newest.end().revision()) {
+      return false;
+    }
+    if (!repository.newest(lineage.clusterId()).equals(Optional.of(lineage))) {
+      throw new LodestoneException(
+          "lineage " + lineage + " has ended: its cluster continues in a later timeline",
+          "build a base in that one instead; this one can still be restored");
+    }
+    new WriterSilence().await(repository, lineage, holder, settings.clock());
+    try (RepositoryWriter writer =
+        Writers.open(
+            repository, lineage.clusterId(), holder, TakeoverTimeout.WHEN_SILENT, settings)) {
+      boolean made = writer.synthesizeBase(spoolDirectory);
+      new LockRenewal(repository.log(lineage)).run();
+      return made;
+    }
+  }
+
   @Override
   public List<Shortfall> prove(LogEnd plan, Boolean made) throws IOException {
-    if (repository.describe(lineage).bases().stream()
+    if (RepositoryDescriber.describe(repository, lineage).bases().stream()
         .anyMatch(base -> base.revision() >= plan.revision())) {
       return List.of();
     }

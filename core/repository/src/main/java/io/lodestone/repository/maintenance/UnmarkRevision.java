@@ -5,6 +5,7 @@ import io.lodestone.api.Plan;
 import io.lodestone.api.Target;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.notes.Marks;
 
 /** Removes the mark of a revision, so that the retention policy applies to it again. */
 public final class UnmarkRevision {
@@ -15,7 +16,7 @@ public final class UnmarkRevision {
     return Operation.atomic(
         new Target.Backup(repository.location()),
         () -> {
-          repository.unmark(lineage, revision);
+          new Marks(repository.log(lineage)).remove(revision);
           return revision;
         });
   }

@@ -18,12 +18,12 @@ public record UpgradeFormat(Repository repository) implements Operation<Plan, Bo
 
   @Override
   public Boolean act(Plan plan, Consent consent) throws IOException {
-    return repository.upgradeFormat();
+    return repository.root().announceNotices();
   }
 
   @Override
   public List<Shortfall> prove(Plan plan, Boolean changed) throws IOException {
-    if (repository.isUpgraded()) {
+    if (repository.root().requiresNotices()) {
       return List.of();
     }
     return List.of(

@@ -3,15 +3,19 @@ package io.lodestone.repository.moments;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.deletions.DeletionHistory;
 import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
+import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.notes.Origins;
 import java.io.IOException;
 import java.time.Instant;
@@ -31,9 +35,9 @@ public final class MomentFinder {
   private final Origins origins;
   private final Lineage current;
 
-  public MomentFinder(Repository repository, Origins origins, Lineage current) {
+  public MomentFinder(Repository repository, Lineage current) {
     this.repository = repository;
-    this.origins = origins;
+    this.origins = repository.origins();
     this.current = current;
   }
 
@@ -43,7 +47,7 @@ public final class MomentFinder {
     moments.addAll(massDeletions());
     for (Lineage lineage : ancestry()) {
       Map<Long, DeletionIncident> reported = new DeletionReports(repository, lineage).byRevision();
-      for (Mark mark : repository.marks(lineage)) {
+      for (Mark mark : new Marks(repository.log(lineage)).list()) {
         if (moments.stream()
             .anyMatch(one -> one.lineage().equals(lineage) && one.revision() == mark.revision())) {
           continue;
@@ -86,8 +90,7 @@ public final class MomentFinder {
 
   private Optional<RecoveryMoment> end(Lineage lineage, RecoveryMoment.Kind kind, String text)
       throws IOException {
-    return repository
-        .tail(lineage)
+    return LogTail.read(repository.log(lineage))
         .map(tail -> new RecoveryMoment(kind, lineage, tail.revision(), tail.at(), text));
   }
 
@@ -121,8 +124,7 @@ public final class MomentFinder {
   /** A mark may be set long after its revision. Its own time stands in if the log is damaged. */
   private Instant timeOf(Lineage lineage, Mark mark) throws IOException {
     try {
-      return repository
-          .source(lineage)
+      return new RepositorySource(repository, lineage)
           .recoveryPoints()
           .timeOf(mark.revision())
           .orElse(mark.markedAt());
@@ -144,7 +146,7 @@ public final class MomentFinder {
   /** The lineages that were in use, the latest first. For a clone, those of its source follow. */
   public Set<Lineage> ancestry() throws IOException {
     Set<Lineage> lineages = new LinkedHashSet<>(List.of(current));
-    lineages.addAll(Lists.reverse(repository.successions().before(current)));
+    lineages.addAll(Lists.reverse(new Successions(repository).before(current)));
     lineages.addAll(origins.predecessors(current));
     return lineages;
   }

@@ -1,6 +1,7 @@
 package io.lodestone.repository.notes;
 
 import com.google.common.base.Ascii;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.TaskRecord;
 import io.lodestone.repository.chain.Damage;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -168,8 +170,12 @@ public final class CheckResults {
     return Notes.read(log.store(), log.names().check("rehearsal"), RehearsalRecord.class);
   }
 
-  public void setRehearsal(RehearsalRecord rehearsal) throws IOException {
-    Notes.write(log.store(), log.names().check("rehearsal"), rehearsal);
+  /** Records a rehearsal. The verdict shows a failed one until a later one passes. */
+  public void setRehearsal(RehearsalRecord rehearsal, Consumer<String> warnings) {
+    OptionalWrites.tryWrite(
+        "the rehearsal",
+        warnings,
+        () -> Notes.write(log.store(), log.names().check("rehearsal"), rehearsal));
   }
 
   public Optional<TaskRecord> tasks() throws IOException {

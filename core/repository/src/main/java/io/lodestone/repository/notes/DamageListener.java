@@ -29,14 +29,32 @@ public final class DamageListener {
   public void found(EntryLog log, List<Damage> damage, String consequence) {
     String more = damage.size() > 1 ? " (and " + (damage.size() - 1) + " more objects)" : "";
     warnings.accept(damage.get(0).message() + more + "; " + consequence);
-    record(log, damage);
+    recordNew(log, damage);
   }
 
-  /** Records the damage, unless the reader may not write to the repository. */
-  public void record(EntryLog log, List<Damage> damage) {
+  /** Records the damage that this listener has not met before. A failure to write is a warning. */
+  public void recordNew(EntryLog log, List<Damage> damage) {
     List<Damage> news = damage.stream().filter(one -> recorded.add(one.object())).toList();
     if (!news.isEmpty()) {
       OptionalWrites.tryWrite("the damage", warnings, () -> new CheckResults(log).addDamage(news));
     }
+  }
+
+  /** Records damage, also if it was met before. A failure to write is a warning. */
+  public void record(EntryLog log, Damage found) {
+    OptionalWrites.tryWrite(
+        "the damage", warnings, () -> new CheckResults(log).addDamage(List.of(found)));
+  }
+
+  /** Like {@link #record}, unless no entry needs the object, such as a part of a draft. */
+  public void recordIfNeeded(EntryLog log, Damage found) {
+    OptionalWrites.tryWrite(
+        "the damage",
+        warnings,
+        () -> {
+          if (log.seqNeeding(found.object()).isPresent() && found.isCurrent(log)) {
+            record(log, found);
+          }
+        });
   }
 }

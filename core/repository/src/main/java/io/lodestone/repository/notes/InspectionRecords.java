@@ -3,18 +3,15 @@ package io.lodestone.repository.notes;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.format.InspectionHeader;
-import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.SealedObject;
-import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,20 +29,24 @@ public final class InspectionRecords {
   private static final int KEPT = 100;
   private static final int MAX_CONTENT_BYTES = 1 << 20;
 
-  /** Leaves room for the envelope and for encryption. */
-  private static final int MAX_OBJECT_BYTES = MAX_CONTENT_BYTES + (64 << 10);
-
+  private final Repository repository;
   private final ObjectStore store;
   private final ContentCipher cipher;
   private final LineageObjectNames names;
 
-  public InspectionRecords(ObjectStore store, ContentCipher cipher, Lineage lineage) {
-    this.store = store;
-    this.cipher = cipher;
+  public InspectionRecords(Repository repository, Lineage lineage) {
+    this.repository = repository;
+    this.store = repository.store();
+    this.cipher = repository.cipher();
     this.names = new LineageObjectNames(lineage.toString());
   }
 
+  /**
+   * Stores the findings of one run of inspections, 1 MiB at most, and deletes the oldest records
+   * beyond 100. The record is durable when this returns. It is encrypted if there is a keyset.
+   */
   public void add(ByteString findings) throws IOException {
+    repository.requireKeys();
     if (findings.size() > MAX_CONTENT_BYTES) {
       throw new LodestoneException(
               "findings of " + findings.size() + " bytes cannot be stored: the limit is 1 MiB",
@@ -81,18 +82,16 @@ public final class InspectionRecords {
     return found;
   }
 
+  /** The findings in one of {@link #newestFirst}; empty if the record was deleted meanwhile. */
   public Optional<ByteString> read(String name) throws IOException {
-    try (InputStream in = store.read(name, 0, MAX_OBJECT_BYTES)) {
-      OpenedObject<InspectionHeader> record = OpenedObject.inspection(name, in, cipher);
-      if (!name.equals(record.header().name())) {
-        throw record.badHeader("it says it is " + record.header().name());
+    try {
+      return Notes.readSealed(store, cipher, name);
+    } catch (LodestoneException e) {
+      // The readers of a repository in the clear have no keyset, even if one inspection had one.
+      if (e.remedies().contains(RepositoryRemedy.NAME_KEYSET) && !repository.root().isEncrypted()) {
+        return Optional.empty();
       }
-      if (cipher.requiresAuthentication() && !record.authenticate()) {
-        throw record.badHeader("it is not encrypted, so the keyset does not vouch for it");
-      }
-      return Optional.of(OpenedObject.document(record));
-    } catch (MissingObjectException e) {
-      return Optional.empty();
+      throw e;
     }
   }
 }

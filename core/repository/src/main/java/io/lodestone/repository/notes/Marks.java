@@ -12,6 +12,7 @@ import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -59,6 +60,13 @@ public final class Marks {
           .mapToObj(revision -> new Mark(revision, Instant.EPOCH))
           .findFirst();
     }
+  }
+
+  /** Keeps a revision for good, whatever the retention; fails if it cannot be restored. */
+  public Mark add(long revision, Clock clock) throws IOException {
+    Mark mark = new Mark(revision, clock.instant());
+    set(mark);
+    return mark;
   }
 
   /** Marks a revision; fails if it cannot be restored. The mark is durable when this returns. */

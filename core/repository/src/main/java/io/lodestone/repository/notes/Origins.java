@@ -44,6 +44,18 @@ public final class Origins {
     return store;
   }
 
+  /** All lineages, by cluster and timeline. Costs one request for each. */
+  public List<Lineage> lineages() throws IOException {
+    List<Lineage> lineages = new ArrayList<>();
+    for (String folder : store.listFolder(LineageObjectNames.ROOT).folders()) {
+      String name = folder.substring(LineageObjectNames.ROOT.length(), folder.length() - 1);
+      if (exists(name)) {
+        lineages.add(Lineage.parse(name).orElseThrow());
+      }
+    }
+    return lineages.stream().sorted().toList();
+  }
+
   public Optional<LineageOrigin> recorded(Lineage lineage) throws IOException {
     return Notes.read(store, log(lineage).names().origin(), LineageOrigin.class);
   }

@@ -3,6 +3,7 @@ package io.lodestone.repository.notes;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -55,7 +56,12 @@ public final class SecondRepositories implements AutoCloseable {
     this.original = original;
   }
 
-  public static void record(EntryLog log, String address) throws IOException {
+  /** Records where a copy of a log is. A failure to write is a warning. */
+  public static void record(EntryLog log, String address, Consumer<String> warnings) {
+    OptionalWrites.tryWrite("the address of the copy", warnings, () -> record(log, address));
+  }
+
+  private static void record(EntryLog log, String address) throws IOException {
     String absolute =
         ObjectStores.folder(address)
             .map(path -> "file:" + path.toAbsolutePath().normalize())

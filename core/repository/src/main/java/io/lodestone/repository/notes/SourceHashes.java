@@ -1,5 +1,6 @@
 package io.lodestone.repository.notes;
 
+import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -64,8 +65,25 @@ public final class SourceHashes {
     return newest(any -> true, hash -> isComparable(recoveryPoints, hash));
   }
 
+  public Optional<SourceHash> newestComparable() throws IOException {
+    return newestComparable(RecoveryPointIndex.read(log));
+  }
+
+  /** The newest hash with which the state that a restore reads can be compared. */
+  public Optional<SourceHash> newestComparable(RestorePlan plan) throws IOException {
+    long compacted = log.header(plan.baseSeq()).state().compactScheduled();
+    return newest(
+        revision -> revision <= plan.revision(), hash -> compacted <= hash.compactRevision());
+  }
+
+  /** The hash of a revision, if the backup can be compared with it. */
+  public Optional<SourceHash> comparable(long revision) throws IOException {
+    RecoveryPointIndex history = RecoveryPointIndex.read(log);
+    return of(revision).filter(hash -> isComparable(history, hash));
+  }
+
   /** The newest hash that passes both tests. Only the newest 64 that pass the first are tried. */
-  public Optional<SourceHash> newest(Predicate<Long> ofRevision, Predicate<SourceHash> wanted)
+  private Optional<SourceHash> newest(Predicate<Long> ofRevision, Predicate<SourceHash> wanted)
       throws IOException {
     List<Long> revisions = revisions().stream().filter(ofRevision).toList();
     int oldest = Math.max(revisions.size() - MOST_TRIED, 0);

@@ -2,6 +2,7 @@ package io.lodestone.repository.recovery;
 
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.HeaderJson;
@@ -35,9 +36,9 @@ public final class RecoveryRecords {
   private final ObjectStore store;
   private final ContentCipher cipher;
 
-  public RecoveryRecords(ObjectStore store, ContentCipher cipher) {
-    this.store = store;
-    this.cipher = cipher;
+  public RecoveryRecords(Repository repository) {
+    this.store = repository.store();
+    this.cipher = repository.cipher();
   }
 
   /** The number of the newest plan; 0 if there is none. */

@@ -8,6 +8,8 @@ import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.ExpiryReport.Refusal;
 import io.lodestone.repository.FullRepository;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
@@ -28,6 +30,7 @@ import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -49,6 +52,8 @@ import java.util.OptionalLong;
  * between, those points count as damaged until the next expiry. Confined to one thread.
  */
 public final class Expiry {
+  private static final int ATTEMPTS = 5;
+
   private final EntryLog log;
   private final ExpiryPlan plan;
   private final List<SpanName> announced = new ArrayList<>();
@@ -57,10 +62,61 @@ public final class Expiry {
   private long objects;
   private long bytes;
 
-  public Expiry(EntryLog log, ExpiryPlan plan, DamageListener listener) {
+  private Expiry(EntryLog log, ExpiryPlan plan, DamageListener listener) {
     this.listener = listener;
     this.log = log;
     this.plan = plan;
+  }
+
+  /**
+   * Carries a plan out, also while an agent writes. Fails, and deletes nothing, if something was
+   * marked or compacted since the plan was made. Reads the kept base and log that follow each run
+   * of stale entries first, and keeps that run if they are damaged. Whenever it stops, everything
+   * that the plan keeps can be restored; planning and expiring again finishes the work.
+   */
+  public static ExpiryReport run(Repository repository, ExpiryPlan plan) throws IOException {
+    repository.announceSpans();
+    return new Expiry(repository.log(plan.lineage()), plan, repository.damage()).execute();
+  }
+
+  /**
+   * Deletes what retention does not keep, counted from now, and the cluster's marks that have run
+   * out. Plans again if something was marked, compacted or expired between plan and deletion, for
+   * example by an agent.
+   */
+  public static ExpiryReport run(
+      Repository repository, Lineage lineage, RetentionPolicy policy, Clock clock)
+      throws IOException {
+    return run(
+        repository,
+        new ExpiryPlanner(repository.log(lineage)).plan(policy, clock.instant()),
+        policy,
+        clock);
+  }
+
+  /** The same, beginning with a plan that was made for this policy. */
+  public static ExpiryReport run(
+      Repository repository, ExpiryPlan first, RetentionPolicy policy, Clock clock)
+      throws IOException {
+    Lineage lineage = first.lineage();
+    for (Lineage timeline : repository.lineages()) {
+      if (timeline.clusterId() == lineage.clusterId()) {
+        new Marks(repository.log(timeline)).removeRunOut(clock.instant());
+      }
+    }
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return run(
+            repository,
+            attempt == 1
+                ? first
+                : new ExpiryPlanner(repository.log(lineage)).plan(policy, clock.instant()));
+      } catch (OutdatedPlanException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** The backup log was changed after the expiry was planned. Nothing has been deleted. */
@@ -74,7 +130,7 @@ public final class Expiry {
     }
   }
 
-  public ExpiryReport execute() throws IOException {
+  private ExpiryReport execute() throws IOException {
     List<Stale> replaced = new ArrayList<>();
     for (Stale stale : plan.stale()) {
       if (isReplaced(stale)) {
@@ -106,7 +162,7 @@ public final class Expiry {
     Optional<Damage> damage =
         IntactEntries.firstDamage(log.reopened(), next.firstSeq(), next.lastSeq());
     if (damage.isPresent()) {
-      listener.record(log, List.of(damage.get()));
+      listener.recordNew(log, List.of(damage.get()));
       refused.add(
           new Refusal(
               log.names().entry(stale.firstSeq()),

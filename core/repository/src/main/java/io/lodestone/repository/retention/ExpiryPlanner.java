@@ -45,9 +45,9 @@ public final class ExpiryPlanner {
   /** The last entry to keep after each base, by the base's seq. */
   private final NavigableMap<Long, Long> runs = new TreeMap<>();
 
-  public ExpiryPlanner(EntryLog log, Lineage lineage) throws IOException {
+  public ExpiryPlanner(EntryLog log) throws IOException {
     this.log = log;
-    this.lineage = lineage;
+    this.lineage = log.lineage();
     this.marks = new Marks(log).list();
     this.spans = log.allSpans();
     this.recoveryPoints = RecoveryPointIndex.read(log);

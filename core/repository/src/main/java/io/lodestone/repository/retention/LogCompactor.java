@@ -3,6 +3,9 @@ package io.lodestone.repository.retention;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ReadAhead;
@@ -17,6 +20,7 @@ import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.write.PartUploader;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +62,7 @@ public final class LogCompactor {
   private long merged;
   private long written;
 
-  public LogCompactor(
+  private LogCompactor(
       EntryLog log,
       CompactionLevels levels,
       SpanMerge merge,
@@ -71,7 +75,33 @@ public final class LogCompactor {
     this.notice = notice;
   }
 
-  public CompactionReport compact() throws IOException, InterruptedException {
+  /**
+   * Merges entries of a lineage level by level, also while an agent writes and others read. The
+   * merged content is read back and compared before anything is deleted; whenever this is
+   * interrupted, the log is complete, and a later run finishes the work. Several runs at once are
+   * safe. Leftovers of a run that died are deleted once {@link CompactionNotice#LONGEST} has passed
+   * since its start.
+   */
+  public static CompactionReport compact(
+      Repository repository, Lineage lineage, CompactionLevels levels, WriterSettings settings)
+      throws IOException, InterruptedException {
+    repository.announceSpans();
+    repository.announceContents();
+    try (CompactionNotice notice =
+            CompactionNotice.post(repository.log(lineage), settings.clock().instant());
+        PartUploader uploader = new PartUploader(repository.store(), settings.uploads())) {
+      // Each entry is read three times: to group it, to merge it, and to compare the result.
+      EntryLog log =
+          new EntryLog(
+              notice.guard(repository.withReadCache().store(), settings.clock()),
+              repository.cipher(),
+              lineage.toString());
+      SpanMerge merge = new SpanMerge(log, settings, uploader);
+      return new LogCompactor(log, levels, merge, notice, repository.damage()).compact();
+    }
+  }
+
+  private CompactionReport compact() throws IOException, InterruptedException {
     new CheckResults(log)
         .damage()
         .forEach(known -> log.names().seqNeeding(known.object()).ifPresent(damaged::add));

@@ -5,6 +5,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -262,7 +263,7 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
   /** The version that the newest base of each lineage needs. */
   private int versionInUse() throws IOException {
     int version = SPAN_VERSION;
-    for (Lineage lineage : RepositoryStorage.lineagesIn(store)) {
+    for (Lineage lineage : Repository.lineagesIn(store)) {
       EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
       if (TakeoverNotices.areUsed(log)) {
         noticesRecorded = true;
@@ -303,7 +304,7 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   private boolean hasLineages() throws IOException {
-    return !RepositoryStorage.lineagesIn(store).isEmpty();
+    return !Repository.lineagesIn(store).isEmpty();
   }
 
   private ByteString read() throws IOException {

@@ -137,7 +137,7 @@ public final class MomentIndexes implements AutoCloseable {
   }
 
   private BackupContents contents(Backup backup) throws IOException {
-    return backup.repository().get().contents(backup.lineage(), spoolDirectory);
+    return new BackupContents(backup.repository().get(), backup.lineage(), spoolDirectory);
   }
 
   private synchronized Optional<Use> find(Backup backup, Predicate<MomentIndex> fits) {

@@ -1,8 +1,10 @@
 package io.lodestone.repository.verify;
 
 import com.google.common.collect.Streams;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryDescription.Expired;
 import io.lodestone.repository.RepositoryDescription.Gap;
@@ -16,7 +18,6 @@ import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
-import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.ClusterStarts;
@@ -41,7 +42,17 @@ import java.util.function.Predicate;
 public final class RepositoryDescriber {
   private RepositoryDescriber() {}
 
-  public static LineageDescription describe(ObjectStore store, Lineage lineage) throws IOException {
+  public static RepositoryDescription describe(Repository repository) throws IOException {
+    List<LineageDescription> described = new ArrayList<>();
+    for (Lineage lineage : repository.lineages()) {
+      described.add(describe(repository, lineage));
+    }
+    return new RepositoryDescription(repository.location(), described);
+  }
+
+  public static LineageDescription describe(Repository repository, Lineage lineage)
+      throws IOException {
+    ObjectStore store = repository.store();
     EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
     Optional<String> successor =
@@ -110,23 +121,30 @@ public final class RepositoryDescriber {
         .summaryStatistics();
   }
 
-  public static Optional<LogTail> tail(EntryLog log) throws IOException {
-    long last = log.lastKnownSeq().orElse(0);
-    LogState end = log.lastReadable(1, last).map(EntryHeader::state).orElse(LogState.NOWHERE);
-    return end.hasBase()
-        ? Optional.of(new LogTail(end.revision(), end.at(), log.writer()))
-        : Optional.empty();
+  /**
+   * What can be restored of a lineage without the objects that are recorded as damaged, ascending.
+   * Costs two requests for each base.
+   */
+  public static List<Range> restorable(Repository repository, Lineage lineage) throws IOException {
+    return restorable(RecoveryPointIndex.read(repository.log(lineage)));
+  }
+
+  /** The same without the objects that a verdict knows as damaged. */
+  public static List<Range> restorable(Repository repository, BackupVerdict verdict)
+      throws IOException {
+    RecoveryPointIndex all = RecoveryPointIndex.read(repository.log(verdict.lineage()));
+    return ranges(all.without(verdict.damage()).recoverable());
   }
 
   /** The ranges that need no object which is recorded as damaged. */
-  public static List<Range> restorable(RecoveryPointIndex recoveryPoints) throws IOException {
+  private static List<Range> restorable(RecoveryPointIndex recoveryPoints) throws IOException {
     CheckResults checks = new CheckResults(recoveryPoints.log());
     List<Damage> damage = new ArrayList<>(checks.damage());
     checks.audit().ifPresent(audit -> damage.addAll(audit.damage()));
     return ranges(recoveryPoints.without(damage).recoverable());
   }
 
-  public static List<Range> ranges(List<RecoverableRange> stretches) {
+  private static List<Range> ranges(List<RecoverableRange> stretches) {
     List<Range> ranges = new ArrayList<>();
     for (RecoverableRange stretch : stretches) {
       Range range =

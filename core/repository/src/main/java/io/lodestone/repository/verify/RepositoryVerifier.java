@@ -2,6 +2,8 @@ package io.lodestone.repository.verify;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.VerifyReport.Problem;
@@ -18,6 +20,7 @@ import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
@@ -64,13 +67,42 @@ public final class RepositoryVerifier {
   private Optional<StreamOrder> order = Optional.empty();
   private Optional<EntryHeader> before = Optional.empty();
 
-  public RepositoryVerifier(ObjectStore store, ContentCipher cipher, Progress progress) {
+  private RepositoryVerifier(ObjectStore store, ContentCipher cipher, Progress progress) {
     this.store = store;
     this.cipher = cipher;
     this.progress = progress;
   }
 
-  public VerifyReport report() {
+  /** Reads and checks everything, and records the result for the verdict of each lineage. */
+  public static VerifyReport verify(Repository repository, Progress progress)
+      throws IOException, InterruptedException {
+    return verify(repository, repository.lineages(), progress);
+  }
+
+  /** The same for one lineage. */
+  public static VerifyReport verify(Repository repository, Lineage lineage, Progress progress)
+      throws IOException, InterruptedException {
+    return verify(repository, List.of(lineage), progress);
+  }
+
+  private static VerifyReport verify(
+      Repository repository, List<Lineage> lineages, Progress progress)
+      throws IOException, InterruptedException {
+    repository.requireKeys();
+    RepositoryVerifier verifier =
+        new RepositoryVerifier(repository.store(), repository.cipher(), progress);
+    repository.root().check().ifPresent(verifier::add);
+    for (Lineage lineage : lineages) {
+      List<Damage> found = verifier.verify(lineage);
+      OptionalWrites.tryWrite(
+          "the result",
+          repository.warnings(),
+          () -> new CheckResults(repository.log(lineage)).verified(found));
+    }
+    return verifier.report();
+  }
+
+  private VerifyReport report() {
     return new VerifyReport(
         problems,
         objects,
@@ -80,13 +112,12 @@ public final class RepositoryVerifier {
         sourceHashes);
   }
 
-  /** Adds damage that belongs to no lineage to the report. */
-  public void add(Damage damage) {
+  private void add(Damage damage) {
     problem(damage.object(), damage.message());
   }
 
   /** Adds a lineage to the report, and returns its damage. */
-  public List<Damage> verify(Lineage lineage) throws IOException, InterruptedException {
+  private List<Damage> verify(Lineage lineage) throws IOException, InterruptedException {
     int known = problems.size();
     log = new EntryLog(store, cipher, lineage.toString());
     names = log.names();

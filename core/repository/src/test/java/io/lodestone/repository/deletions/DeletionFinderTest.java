@@ -9,10 +9,14 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.Undo;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.retention.Expiry;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -377,7 +381,7 @@ final class DeletionFinderTest {
     createShop(5);
     log.catchUp();
     long before = log.revision();
-    log.repository.mark(LINEAGE, before, Clock.fixed(log.now(), ZoneOffset.UTC));
+    new Marks(log.repository.log(LINEAGE)).add(before, Clock.fixed(log.now(), ZoneOffset.UTC));
     log.pass(60);
     deleteShop(0, 5);
     for (int base = 0; base < 3; base++) {
@@ -385,11 +389,14 @@ final class DeletionFinderTest {
       log.put("/other", "" + base);
       log.base(Reason.REQUESTED);
     }
-    log.repository.expire(
+    Expiry.run(
+        log.repository,
         LINEAGE,
         RetentionPolicy.parse("any point for 1 h"),
         Clock.fixed(log.now(), ZoneOffset.UTC));
-    assertThat(log.repository.source(LINEAGE).recoveryPoints().findCovering(before + 3)).isEmpty();
+    assertThat(
+            new RepositorySource(log.repository, LINEAGE).recoveryPoints().findCovering(before + 3))
+        .isEmpty();
 
     assertThat(find(NAMESPACE).deletion.before()).isEqualTo(before);
   }
@@ -405,7 +412,7 @@ final class DeletionFinderTest {
     new DeletionReports(log.repository, LINEAGE)
         .add(new DeletionIncident(guessed, log.now(), "the namespace shop was deleted"));
 
-    assertThat(log.repository.resolver(Clock.systemUTC()).moments().stream().skip(1))
+    assertThat(new LineageResolver(log.repository, Clock.systemUTC()).moments().stream().skip(1))
         .singleElement()
         .returns(before, RecoveryMoment::revision)
         .returns("before the namespace shop was deleted", RecoveryMoment::description);
@@ -419,9 +426,10 @@ final class DeletionFinderTest {
     log.pass(600);
     log.put("/a", "2");
     log.catchUp();
-    log.repository.mark(LINEAGE, log.revision() - 1, Clock.systemUTC());
+    new Marks(log.repository.log(LINEAGE)).add(log.revision() - 1, Clock.systemUTC());
 
-    assertThat(log.repository.resolver(Clock.systemUTC()).moments().get(1).at()).isEqualTo(written);
+    assertThat(new LineageResolver(log.repository, Clock.systemUTC()).moments().get(1).at())
+        .isEqualTo(written);
   }
 
   @Test
@@ -532,7 +540,7 @@ final class DeletionFinderTest {
     assertThat(recent()).containsExactly("30 keys below /routes/");
     assertThat(wholeCluster()).isEqualTo(before);
 
-    BackupContents contents = log.repository.contents(LINEAGE, folder);
+    BackupContents contents = new BackupContents(log.repository, LINEAGE, folder);
     assertThat(contents.loggedChanges(KeyRange.all(), 1, log.revision(), version -> {})).isFalse();
     assertThat(contents.loggedChanges(KeyRange.all(), before, log.revision(), version -> {}))
         .isTrue();
@@ -666,7 +674,7 @@ final class DeletionFinderTest {
       Files.delete(entry);
       Files.write(entry, new byte[100]);
     }
-    BackupContents contents = log.repository.contents(LINEAGE, folder);
+    BackupContents contents = new BackupContents(log.repository, LINEAGE, folder);
 
     assertThat(contents.loggedChanges(KeyRange.all(), 1, intact, version -> {})).isTrue();
     assertThat(contents.loggedChanges(KeyRange.all(), intact, based, version -> {})).isFalse();
@@ -785,8 +793,7 @@ final class DeletionFinderTest {
 
   private long wholeCluster() throws Exception {
     log.catchUp();
-    return log.repository
-        .resolver(Clock.systemUTC())
+    return new LineageResolver(log.repository, Clock.systemUTC())
         .toRestore(RecoveryTarget.beforeLast(RecoveryTarget.Incident.MASS_DELETION))
         .revision();
   }

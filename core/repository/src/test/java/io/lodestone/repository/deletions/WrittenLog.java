@@ -9,6 +9,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.RevisionRecord;
@@ -43,8 +44,12 @@ final class WrittenLog implements AutoCloseable {
   WrittenLog(Path folder) throws IOException, InterruptedException {
     repository = Repository.openOrCreate(ObjectStores.open(folder.toString()));
     writer =
-        repository.openWriter(
-            7, WriterIdentity.here("test"), TakeoverTimeout.WHEN_SILENT, WriterSettings.DEFAULT);
+        Writers.open(
+            repository,
+            7,
+            WriterIdentity.here("test"),
+            TakeoverTimeout.WHEN_SILENT,
+            WriterSettings.DEFAULT);
     base(Reason.INITIAL);
   }
 

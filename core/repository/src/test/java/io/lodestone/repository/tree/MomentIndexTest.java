@@ -15,6 +15,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.Writers;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.RandomHistory;
@@ -61,7 +62,8 @@ final class MomentIndexTest {
     repository = Repository.openOrCreate(ObjectStores.open("file:" + folder.resolve("backups")));
     WriterSettings settings = new WriterSettings(1, 3_000, 1, 1, AMPLE, Clock.systemUTC());
     try (RepositoryWriter writer =
-        repository.openWriter(
+        Writers.open(
+            repository,
             CLUSTER,
             new WriterIdentity("agent", "host", 1),
             TakeoverTimeout.WHEN_SILENT,
@@ -73,7 +75,7 @@ final class MomentIndexTest {
         }
       }
     }
-    backup = repository.contents(new Lineage(CLUSTER, 1), folder);
+    backup = new BackupContents(repository, new Lineage(CLUSTER, 1), folder);
   }
 
   @AfterEach

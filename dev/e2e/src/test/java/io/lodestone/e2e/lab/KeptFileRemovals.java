@@ -124,7 +124,8 @@ public final class KeptFileRemovals {
   private static RecordedMembers membersIn(Repository repository) throws Exception {
     List<Lineage> lineages = repository.lineages();
     RepositorySource source =
-        repository.source(repository.newest(lineages.get(0).clusterId()).orElseThrow());
+        new RepositorySource(
+            repository, repository.newest(lineages.get(0).clusterId()).orElseThrow());
     try (RevisionStream base = source.openAtBase(StreamItem.Reason.INITIAL)) {
       return RecordedMembers.read(base, RecordedMembers.lastReported(source));
     }

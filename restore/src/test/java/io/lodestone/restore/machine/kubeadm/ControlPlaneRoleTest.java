@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.api.Shortfall;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.archive.SnapshotImport;
@@ -124,7 +125,8 @@ final class ControlPlaneRoleTest {
             Repository.openOrCreate(ObjectStores.open(folder.resolve("backup").toString()))) {
       member.downloadSnapshot(member.endpoints().get(0), snapshot);
       SnapshotImport.of(List.of(snapshot.toString())).into(backup);
-      DeletedNodes deleted = DeletedNodes.in(backup.contents(backup.lineages().get(0), folder));
+      DeletedNodes deleted =
+          DeletedNodes.in(new BackupContents(backup, backup.lineages().get(0), folder));
 
       new ControlPlaneRole(machine, deleted, this::report).restore(Duration.ZERO);
     }
