@@ -1,7 +1,7 @@
 @import io.lodestone.console.page.BackupsPage
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
-@import io.lodestone.repository.BackupVerdict
+@import io.lodestone.repository.verdict.BackupVerdict
 @import io.lodestone.console.text.RemedyCommands
 @param Frame frame
 @param BackupsPage page

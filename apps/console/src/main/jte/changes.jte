@@ -1,7 +1,7 @@
 @import io.lodestone.console.page.ChangesPage
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
-@import io.lodestone.repository.KeyChange.Kind
+@import io.lodestone.repository.contents.KeyChange.Kind
 @import java.util.List
 @import java.util.Map
 @param Frame frame

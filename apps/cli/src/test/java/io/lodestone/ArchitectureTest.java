@@ -31,7 +31,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.keys.KeyRestore;
 import io.lodestone.restore.keys.SelectedKeys;
@@ -77,10 +76,6 @@ final class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.lodestone");
-
-  private static final DescribedPredicate<JavaClass> FEATURES_OF_THE_REPOSITORY =
-      resideInAPackage(
-          "io.lodestone.repository.[storage|write|point|detour|lookup|lineage|retention|copy|verify|notes|moments|follow|owner]");
 
   /**
    * Front ends parse, call the entry class of a job, and print. They assemble no job themselves.
@@ -331,15 +326,7 @@ final class ArchitectureTest {
    */
   @Test
   void packagesFormNoCycles() {
-    slices()
-        .matching("io.lodestone.(**)")
-        .should()
-        .beFreeOfCycles()
-        .ignoreDependency(resideInAPackage("io.lodestone.repository"), FEATURES_OF_THE_REPOSITORY)
-        .ignoreDependency(
-            belongToAnyOf(ObjectStores.class),
-            resideInAPackage("io.lodestone.repository.objects.*"))
-        .check(program);
+    slices().matching("io.lodestone.(**)").should().beFreeOfCycles().check(program);
   }
 
   @Test
@@ -453,27 +440,6 @@ final class ArchitectureTest {
                         .matches(
                             "(BackupStatus|RecoveryStatus|RecoveryReadiness)\\.of"
                                 + "|(ScratchRecovery|Rehearsal)\\.run")))
-        .check(program);
-  }
-
-  @Test
-  void lookupDoesNotDependOnTheRepositoryApi() {
-    noClasses()
-        .that()
-        .resideInAPackage("io.lodestone.repository.lookup")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("io.lodestone.repository")
-        .check(program);
-  }
-
-  @Test
-  void otherModulesReachTheFeaturesOfTheRepositoryThroughItsApi() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage("io.lodestone.repository..")
-        .should()
-        .dependOnClassesThat(FEATURES_OF_THE_REPOSITORY)
         .check(program);
   }
 

@@ -1,7 +1,7 @@
 package io.lodestone.backup;
 
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.verdict.BackupVerdict;
 import io.lodestone.revisions.RevisionRecord;
 import java.time.Instant;
 

@@ -26,19 +26,19 @@ import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.EncryptionRule;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.MemberChecks;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
-import io.lodestone.repository.TakeoverTimeout;
-import io.lodestone.repository.WriterSettings;
-import io.lodestone.repository.WriterSilence;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.divergence.MemberChecks;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.storage.EncryptionRule;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.verdict.BackupVerdict;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.WriterSettings;
+import io.lodestone.repository.write.WriterSilence;
 import io.lodestone.restore.archive.BackupDestination;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.restore.machine.Machine;
@@ -388,8 +388,8 @@ public final class Backup implements Operation<Plan, BackupReport> {
    * @throws io.lodestone.repository.RepositoryHeldException if another process backs this cluster
    *     up into the repository
    * @throws io.lodestone.repository.FencedException if another process has taken over meanwhile
-   * @throws io.lodestone.repository.ForeignBackupException if the repository has the backup of
-   *     another cluster with the same id
+   * @throws io.lodestone.repository.owner.ForeignBackupException if the repository has the backup
+   *     of another cluster with the same id
    * @throws BackupDamagedException if the backup is damaged, and new bases have not healed it
    * @throws InterruptedException if the thread is interrupted. The run drops what it has not
    *     flushed; the repository stays valid, and the next run continues it

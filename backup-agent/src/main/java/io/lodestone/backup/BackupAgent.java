@@ -5,7 +5,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.backup.RetrySupervisor.Restarts;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.FencedException;
-import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.write.RepositoryWriter;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.DiskReserveException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.lodestone.backup;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 
 /**
  * Reports that an agent has stopped writing because its backup is damaged. The next attempt begins

@@ -1,6 +1,6 @@
 package io.lodestone.backup;
 
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.revisions.RevisionRecord;
 import java.time.Duration;
 import java.time.Instant;

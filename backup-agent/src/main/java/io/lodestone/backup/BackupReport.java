@@ -1,6 +1,6 @@
 package io.lodestone.backup;
 
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.time.Duration;
 
 /**

@@ -2,9 +2,9 @@ package io.lodestone.backup;
 
 import com.google.common.collect.Comparators;
 import io.lodestone.concurrent.HeapShares;
-import io.lodestone.repository.RepositoryWriter;
-import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.journal.JournaledStream;
+import io.lodestone.repository.point.ResumePosition;
+import io.lodestone.repository.write.RepositoryWriter;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

@@ -9,7 +9,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.journal.Checkpoint;
 import io.lodestone.repository.journal.Journal;
 import io.lodestone.repository.journal.PendingItems;

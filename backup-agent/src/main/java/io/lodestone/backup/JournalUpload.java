@@ -1,13 +1,13 @@
 package io.lodestone.backup;
 
 import com.google.common.base.Stopwatch;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryWriter;
-import io.lodestone.repository.ResumePosition;
-import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.journal.Journal;
 import io.lodestone.repository.journal.JournalReplay;
 import io.lodestone.repository.journal.JournalTail;
+import io.lodestone.repository.point.ResumePosition;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.RepositoryWriter;
+import io.lodestone.repository.write.TakeoverTimeout;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;

@@ -9,7 +9,7 @@ import io.lodestone.client.SnapshotProgress;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.db.StreamingRowReader;
-import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.write.RepositoryWriter;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;

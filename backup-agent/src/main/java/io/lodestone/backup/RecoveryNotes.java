@@ -2,12 +2,12 @@ package io.lodestone.backup;
 
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.V2Probe;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageNotes;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.V2Note;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.journal.JournalLocation;
+import io.lodestone.repository.notes.LineageNotes;
+import io.lodestone.repository.notes.V2Note;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.lodestone.backup;
 
-import io.lodestone.repository.MemberChecks;
-import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.divergence.MemberChecks;
 import io.lodestone.repository.divergence.PendingScan;
+import io.lodestone.repository.notes.OptionalWrites;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;

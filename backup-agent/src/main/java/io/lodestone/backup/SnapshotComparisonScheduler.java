@@ -1,9 +1,9 @@
 package io.lodestone.backup;
 
 import io.lodestone.api.FailureText;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.SnapshotComparison;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.notes.SnapshotComparison;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verify.SnapshotComparator;
 import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;

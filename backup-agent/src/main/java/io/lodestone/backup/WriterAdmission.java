@@ -1,10 +1,10 @@
 package io.lodestone.backup;
 
 import com.google.common.util.concurrent.Striped;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Ownership;
-import io.lodestone.repository.RepositoryWriter;
-import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.owner.Ownership;
+import io.lodestone.repository.write.RepositoryWriter;
+import io.lodestone.repository.write.TakeoverTimeout;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.lodestone.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.client.ClientOptions;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.V2Note;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.notes.V2Note;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.V2Keys;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.backup.RetrySupervisor.Restarts;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.lodestone.replica;
 
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

@@ -1,11 +1,11 @@
 package io.lodestone.replica;
 
 import io.lodestone.mvcc.Engine;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogFeed;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.Successor;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.follow.LogFeed;
+import io.lodestone.repository.lineage.Successor;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

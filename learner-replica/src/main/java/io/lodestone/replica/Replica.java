@@ -15,7 +15,7 @@ import io.lodestone.peer.PeerClient;
 import io.lodestone.peer.PeerIdentity;
 import io.lodestone.peer.PeerInbox;
 import io.lodestone.peer.PeerSocket;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.server.PromotedDirectory;
 import io.lodestone.server.ReplicaServer.Identity;
 import io.lodestone.server.StartupPorts;

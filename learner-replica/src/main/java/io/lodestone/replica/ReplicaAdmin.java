@@ -12,7 +12,7 @@ import io.lodestone.api.replicapb.ReplicaResponse;
 import io.lodestone.api.replicapb.RollForwardRequest;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.replica.remedy.ReplicaRemedy;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.revisions.files.BulkWork;
 import io.lodestone.revisions.files.DiskReserve;
 import io.lodestone.server.forward.ReplicaAdminService;

@@ -2,7 +2,7 @@ package io.lodestone.replica;
 
 import io.lodestone.api.replicapb.ReplicaResponse;
 import io.lodestone.mvcc.Engine;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.server.ReplicaServer;
 import io.lodestone.server.forward.SourceCluster;

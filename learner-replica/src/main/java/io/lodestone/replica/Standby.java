@@ -1,8 +1,8 @@
 package io.lodestone.replica;
 
 import io.lodestone.concurrent.RunningJob;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.server.StartupPorts;
 import java.io.IOException;
 import java.time.Clock;

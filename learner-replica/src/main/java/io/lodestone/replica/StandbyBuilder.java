@@ -3,7 +3,7 @@ package io.lodestone.replica;
 import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.Consent;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.server.config.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.lodestone.replica;
 
 import io.lodestone.api.CorruptDataException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,7 @@
 package io.lodestone.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.lodestone.api.ErrorCode;
@@ -13,20 +15,20 @@ import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.rocks.DiskFullException;
 import io.lodestone.replica.remedy.ReplicaRemedy;
-import io.lodestone.repository.ClusterStart;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageResolver;
-import io.lodestone.repository.LogFeed;
-import io.lodestone.repository.OptionalWrites;
-import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.Succession;
-import io.lodestone.repository.Successions;
-import io.lodestone.repository.Successor;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.follow.LogFeed;
+import io.lodestone.repository.lineage.Succession;
+import io.lodestone.repository.lineage.Successions;
+import io.lodestone.repository.lineage.Successor;
+import io.lodestone.repository.notes.ClusterStart;
+import io.lodestone.repository.notes.OptionalWrites;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.resolve.LineageResolver;
+import io.lodestone.repository.source.RecoveryTarget;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.revisions.files.DiskReserveException;
 import io.lodestone.revisions.leases.LeaseEndings;
 import java.io.IOException;
@@ -469,7 +471,8 @@ final class StandbyFollower implements SourceFollower, Promotable {
   }
 
   private RepositorySource newestLineage() throws IOException {
-    return new RepositorySource(repository.get(), Iterables.getLast(continuations(copy.lineage())));
+    return new RepositorySource(
+        repository.get(), requireNonNull(Iterables.getLast(continuations(copy.lineage()))));
   }
 
   /** Asks the last lineage that continues the standby's, then the ones before it. */

@@ -1,7 +1,7 @@
 package io.lodestone.replica;
 
 import io.lodestone.api.Consent;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.server.config.StoreConfig;
 import java.time.Duration;
 import java.util.Optional;

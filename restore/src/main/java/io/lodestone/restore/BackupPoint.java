@@ -1,7 +1,7 @@
 package io.lodestone.restore;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.point.LogTail;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 

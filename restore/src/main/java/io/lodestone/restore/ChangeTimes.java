@@ -2,11 +2,11 @@ package io.lodestone.restore;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.describe.RepositoryDescriber;
 import io.lodestone.repository.objects.MissingObjectException;
-import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;

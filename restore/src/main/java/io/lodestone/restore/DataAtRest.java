@@ -1,7 +1,7 @@
 package io.lodestone.restore;
 
 import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.leases.LaterRevisions;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionSource;

@@ -1,8 +1,8 @@
 package io.lodestone.restore;
 
-import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.gardener.GardenerSource;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.settings.InvalidConfigException;

@@ -2,9 +2,9 @@ package io.lodestone.restore;
 
 import io.lodestone.api.Plan;
 import io.lodestone.api.Target;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.deletions.Deletion;
+import io.lodestone.repository.source.RecoveryTarget;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

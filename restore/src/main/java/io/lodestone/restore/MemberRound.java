@@ -2,9 +2,9 @@ package io.lodestone.restore;
 
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.ClusterStart;
-import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.UsedRevisions;
+import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.repository.notes.ClusterStart;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.revisions.StreamItem.Complete;
 import java.time.Duration;
 import java.time.Instant;

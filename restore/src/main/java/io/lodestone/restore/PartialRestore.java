@@ -7,7 +7,7 @@ import io.lodestone.api.Consent;
 import io.lodestone.api.KeyRange;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import java.io.Closeable;

@@ -1,8 +1,8 @@
 package io.lodestone.restore;
 
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.repository.MemberList;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

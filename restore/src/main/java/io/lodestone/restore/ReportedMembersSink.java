@@ -1,7 +1,7 @@
 package io.lodestone.restore;
 
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;

@@ -3,7 +3,7 @@ package io.lodestone.restore;
 import com.google.common.io.Closer;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.DownloadCache;
+import io.lodestone.repository.source.DownloadCache;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.root.Workspace;
 import io.lodestone.revisions.files.DurableFiles;

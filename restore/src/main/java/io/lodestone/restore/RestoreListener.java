@@ -1,6 +1,6 @@
 package io.lodestone.restore;
 
-import io.lodestone.repository.V2Note;
+import io.lodestone.repository.notes.V2Note;
 import io.lodestone.restore.keys.KeyDifference;
 import io.lodestone.restore.users.UserChanges;
 import io.lodestone.revisions.leases.HolderChanges;

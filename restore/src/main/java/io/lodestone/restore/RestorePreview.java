@@ -1,8 +1,8 @@
 package io.lodestone.restore;
 
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.DrillProof;
-import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.notes.DrillProof;
+import io.lodestone.repository.point.RestorePlan;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 

@@ -2,7 +2,7 @@ package io.lodestone.restore;
 
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.archive.UnpackedSnapshot;
 import java.io.IOException;

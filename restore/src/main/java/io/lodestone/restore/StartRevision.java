@@ -1,7 +1,7 @@
 package io.lodestone.restore;
 
-import io.lodestone.repository.ClusterStart;
-import io.lodestone.repository.UsedRevisions;
+import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.repository.notes.ClusterStart;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

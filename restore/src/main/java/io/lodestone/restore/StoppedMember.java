@@ -2,7 +2,7 @@ package io.lodestone.restore;
 
 import io.lodestone.etcdfile.member.LogEnd;
 import io.lodestone.etcdfile.member.MemberDirectorySource;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

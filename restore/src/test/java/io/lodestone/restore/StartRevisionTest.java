@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.repository.ClusterStart;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
-import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.UsedRevisions;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.repository.notes.ClusterStart;
+import io.lodestone.repository.point.LogTail;
+import io.lodestone.repository.source.RecoveryTarget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,10 +3,10 @@ package io.lodestone.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.api.Consent;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.V2Note;
+import io.lodestone.repository.notes.V2Note;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.archive.SnapshotImport;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -40,7 +40,7 @@ final class SettingsReference {
           "core/client/src/main/java/io/lodestone/client/ClusterAccess.java",
           "core/client/src/main/java/io/lodestone/client/ClusterLogin.java",
           "core/machines/src/main/java/io/lodestone/restore/settings/AgentSettings.java",
-          "core/repository/src/main/java/io/lodestone/repository/RepositoryReference.java");
+          "core/repository/src/main/java/io/lodestone/repository/storage/RepositoryReference.java");
   private static final Pattern CONSTANT = Pattern.compile("\"([a-z][a-z-]*)\"");
   private static final Pattern TABLE =
       Pattern.compile("(\\| (?:at the top|below `([\\w.-]+)`) \\|.*\n.*\n)((?:\\|.*\n)+)");

@@ -1,10 +1,10 @@
 package io.lodestone.backup.config;
 
 import io.lodestone.client.ClientOptions;
-import io.lodestone.repository.EncryptionRule;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.state.SeenEntries;
 import io.lodestone.repository.state.StateFolder;
+import io.lodestone.repository.storage.EncryptionRule;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;

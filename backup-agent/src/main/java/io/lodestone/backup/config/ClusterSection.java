@@ -1,7 +1,7 @@
 package io.lodestone.backup.config;
 
 import io.lodestone.client.ClusterAccess;
-import io.lodestone.repository.RepositoryReference;
+import io.lodestone.repository.storage.RepositoryReference;
 import io.lodestone.settings.SettingsGroup;
 import java.util.Map;
 import java.util.Optional;

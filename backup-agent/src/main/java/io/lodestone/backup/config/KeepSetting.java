@@ -1,7 +1,7 @@
 package io.lodestone.backup.config;
 
-import io.lodestone.repository.RetentionPolicy;
-import io.lodestone.repository.UnsafeRetentionException;
+import io.lodestone.repository.retention.RetentionPolicy;
+import io.lodestone.repository.retention.UnsafeRetentionException;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsGroup;
 import java.util.Optional;

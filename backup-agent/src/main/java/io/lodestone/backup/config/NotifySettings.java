@@ -1,7 +1,7 @@
 package io.lodestone.backup.config;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.repository.VerdictLimits;
+import io.lodestone.repository.verdict.VerdictLimits;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
 import java.net.URI;

@@ -17,7 +17,7 @@ import io.lodestone.backup.CorruptAlarm;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -2,7 +2,7 @@ package io.lodestone.backup.metrics;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.lodestone.metrics.MetricsServer;
-import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;

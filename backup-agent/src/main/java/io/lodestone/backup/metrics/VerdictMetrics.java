@@ -1,6 +1,6 @@
 package io.lodestone.backup.metrics;
 
-import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.verdict.BackupVerdict;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Instant;

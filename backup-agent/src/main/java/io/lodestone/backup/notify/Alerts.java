@@ -7,7 +7,7 @@ import io.lodestone.backup.metrics.ClusterState;
 import io.lodestone.backup.status.MachineFinding;
 import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionRun;
-import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -11,13 +11,13 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.repository.ConfiguredCluster;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
-import io.lodestone.repository.Ownership;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.Successions;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.lineage.Successions;
+import io.lodestone.repository.notes.ConfiguredCluster;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.owner.Ownership;
+import io.lodestone.repository.point.LogTail;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.machine.units.InstalledAgent;
 import java.io.IOException;
@@ -67,7 +67,11 @@ enum BackupWait {
           EtcdConnection left = forward ? source : destination;
           EtcdConnection entered = forward ? destination : source;
           new Successions(repository)
-              .recordMove(left.clusterId().value(), entered.clusterId().value(), left.revision(), Instant.now());
+              .recordMove(
+                  left.clusterId().value(),
+                  entered.clusterId().value(),
+                  left.revision(),
+                  Instant.now());
         }
       } catch (UnavailableException e) {
         // A side was never started, or is lost. Without a record, the order follows from the

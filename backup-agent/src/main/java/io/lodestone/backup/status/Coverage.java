@@ -1,8 +1,8 @@
 package io.lodestone.backup.status;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RepositoryDescription.LineageDescription;
-import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.describe.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.describe.RepositoryDescription.Range;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

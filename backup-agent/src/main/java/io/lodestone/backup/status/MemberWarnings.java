@@ -2,10 +2,10 @@ package io.lodestone.backup.status;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
-import io.lodestone.repository.LineageNotes;
-import io.lodestone.repository.MemberHealth;
-import io.lodestone.repository.MemberList;
-import io.lodestone.repository.V2Note;
+import io.lodestone.repository.notes.LineageNotes;
+import io.lodestone.repository.notes.MemberHealth;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.notes.V2Note;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.util.ArrayList;

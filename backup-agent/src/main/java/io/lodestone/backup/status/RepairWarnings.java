@@ -2,9 +2,9 @@ package io.lodestone.backup.status;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.repair.RepairNote;
 import java.io.IOException;
 import java.time.Duration;

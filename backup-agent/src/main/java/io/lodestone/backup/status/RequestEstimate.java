@@ -1,7 +1,7 @@
 package io.lodestone.backup.status;
 
-import io.lodestone.repository.RepositoryDescription.BaseDescription;
-import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.describe.RepositoryDescription.BaseDescription;
+import io.lodestone.repository.describe.RepositoryDescription.LineageDescription;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -11,7 +11,7 @@ import io.lodestone.backup.config.Schedule.Missed;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.TlsOptions;
-import io.lodestone.repository.RepositoryReference;
+import io.lodestone.repository.storage.RepositoryReference;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -3,9 +3,9 @@ package io.lodestone.backup.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.backup.Backup;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;

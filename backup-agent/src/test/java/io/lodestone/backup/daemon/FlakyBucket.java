@@ -1,11 +1,11 @@
 package io.lodestone.backup.daemon;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.point.ResumePosition;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.sandbox.S3Server;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.LineageResolver;
-import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.resolve.LineageResolver;
+import io.lodestone.repository.source.RecoveryTarget;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.Kubernetes;

@@ -3,12 +3,12 @@ package io.lodestone.backup.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryDescription.LineageDescription;
-import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.describe.RepositoryDescriber;
+import io.lodestone.repository.describe.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verify.RepositoryVerifier;
+import io.lodestone.repository.verify.VerifyReport;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Files;

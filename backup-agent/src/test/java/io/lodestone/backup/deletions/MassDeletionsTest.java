@@ -14,7 +14,7 @@ import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.deletions.DeclineTracker;
 import io.lodestone.repository.deletions.DeletionJudge;
 import io.lodestone.repository.deletions.DeletionRule;

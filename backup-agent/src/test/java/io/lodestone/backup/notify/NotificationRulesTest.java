@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.backup.metrics.Notice;
 import io.lodestone.backup.status.MachineFinding;
-import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.lodestone.backup.status;
 import static java.time.Instant.EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RepositoryDescription.Gap;
-import io.lodestone.repository.RepositoryDescription.LineageDescription;
-import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.describe.RepositoryDescription.Gap;
+import io.lodestone.repository.describe.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.describe.RepositoryDescription.Range;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

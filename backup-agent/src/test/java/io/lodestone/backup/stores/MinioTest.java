@@ -3,9 +3,9 @@ package io.lodestone.backup.stores;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.verdict.BackupVerdict;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.S3Product;
 import io.lodestone.sandbox.S3Server;

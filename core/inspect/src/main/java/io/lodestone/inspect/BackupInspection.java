@@ -1,14 +1,14 @@
 package io.lodestone.inspect;
 
 import io.lodestone.api.Quantities;
-import io.lodestone.repository.BackupJudge;
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryDescription.LineageDescription;
-import io.lodestone.repository.SeenEntry;
-import io.lodestone.repository.VerdictLimits;
-import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.describe.RepositoryDescriber;
+import io.lodestone.repository.describe.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.state.SeenEntry;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.verdict.BackupJudge;
+import io.lodestone.repository.verdict.BackupVerdict;
+import io.lodestone.repository.verdict.VerdictLimits;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import io.lodestone.kubernetes.codec.EncryptionConfiguration;
 import io.lodestone.kubernetes.codec.EncryptionKeyId;
 import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.resource.KeyLayout;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.contents.BackupContents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

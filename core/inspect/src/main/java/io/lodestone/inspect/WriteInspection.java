@@ -3,7 +3,7 @@ package io.lodestone.inspect;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.inspect.SizeCounter.Line;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

@@ -8,7 +8,7 @@ public final class LineageChoiceException extends LodestoneException {
 
   private static final long serialVersionUID = 1L;
 
-  LineageChoiceException(String message, String hint) {
+  public LineageChoiceException(String message, String hint) {
     super(message, hint);
     remediedBy(RepositoryRemedy.NAME_LINEAGE);
   }

@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.WriterIdentity;
 import java.time.Duration;
 

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.lineage.LineageDrop;
+import io.lodestone.repository.copy.LineageCopier;
+import io.lodestone.repository.copy.RepositoryCopySettings;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnconditionalStore;
 import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.repository.retention.LineageDrop;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.time.Clock;

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.ballot.BallotStore;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.storage.RepositoryRoot;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.WriterSettings;
+import io.lodestone.repository.write.Writers;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,15 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.repository.FaultyStore.Died;
-import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verify.RepositoryVerifier;
+import io.lodestone.repository.verify.VerifyReport;
+import io.lodestone.repository.verify.VerifyReport.Progress;
+import io.lodestone.repository.write.RepositoryWriter;
 import io.lodestone.revisions.StreamItem;
 import java.util.List;
 import org.junit.jupiter.api.Test;

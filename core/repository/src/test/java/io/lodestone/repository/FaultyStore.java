@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * writer's other threads store something the count moves, so a test that tells it to fail in
  * between names the objects instead. Thread-safe.
  */
-final class FaultyStore implements ObjectStore {
+public final class FaultyStore implements ObjectStore {
   private final ObjectStore store;
 
   @GuardedBy("this")
@@ -47,16 +47,16 @@ final class FaultyStore implements ObjectStore {
   private int losses;
 
   /** The process that used the store is dead; nothing of it can be seen any more. */
-  static final class Died extends RuntimeException {
+  public static final class Died extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
-  FaultyStore(ObjectStore store) {
+  public FaultyStore(ObjectStore store) {
     this.store = store;
   }
 
   /** Dies instead of change number {@code change}, and stays dead. */
-  synchronized FaultyStore dieBefore(int change) {
+  public synchronized FaultyStore dieBefore(int change) {
     dieBefore = change;
     return this;
   }
@@ -69,7 +69,7 @@ final class FaultyStore implements ObjectStore {
   }
 
   /** The same before what is read or listed, counted apart. */
-  synchronized FaultyStore runBeforeLook(int look, Runnable other) {
+  public synchronized FaultyStore runBeforeLook(int look, Runnable other) {
     runBeforeLook = look;
     interlude = other;
     return this;
@@ -99,7 +99,7 @@ final class FaultyStore implements ObjectStore {
     return changes;
   }
 
-  synchronized int looks() {
+  public synchronized int looks() {
     return looks;
   }
 

@@ -1,7 +1,7 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.objects.FileObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.file.FileObjectStore;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 

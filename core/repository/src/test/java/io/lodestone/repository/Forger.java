@@ -24,6 +24,7 @@ import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.format.Span;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.write.FencedLogWriter;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;

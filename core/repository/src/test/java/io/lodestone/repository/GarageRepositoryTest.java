@@ -2,12 +2,16 @@ package io.lodestone.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verify.RepositoryVerifier;
+import io.lodestone.repository.verify.VerifyReport.Progress;
+import io.lodestone.repository.write.RepositoryWriter;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.Writers;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.testkit.GarageServer;
 import java.io.IOException;

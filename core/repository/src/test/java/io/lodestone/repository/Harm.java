@@ -10,13 +10,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /** What happens to stored objects. */
-enum Harm {
+public enum Harm {
   FLIPPED_IN_THE_HEADER,
   FLIPPED_AT_THE_END,
   CUT,
   DELETED;
 
-  void apply(ObjectStore store, String name) throws IOException {
+  public void apply(ObjectStore store, String name) throws IOException {
     byte[] bytes;
     try (InputStream in = store.read(name, 0, Integer.MAX_VALUE)) {
       bytes = in.readAllBytes();
@@ -34,7 +34,7 @@ enum Harm {
   }
 
   /** The names of all objects below a prefix. */
-  static List<String> names(ObjectStore store, String prefix) throws IOException {
+  public static List<String> names(ObjectStore store, String prefix) throws IOException {
     return Streams.stream(store.list(prefix, "")).map(StoredObject::name).toList();
   }
 }

@@ -2,10 +2,18 @@ package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.point.ResumePosition;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.RepositoryWriter;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.WriterSettings;
+import io.lodestone.repository.write.Writers;
 import io.lodestone.revisions.CheckedStream;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionStream;
@@ -28,19 +36,19 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.Assertions;
 
 /** What the tests of writers and sources share: one cluster, its agent, its made-up history. */
-final class Histories {
-  static final long CLUSTER = 0x1234;
-  static final Lineage LINEAGE = new Lineage(CLUSTER, 1);
-  static final WriterIdentity HOLDER = new WriterIdentity("agent-1", "host-1", 1);
+public final class Histories {
+  public static final long CLUSTER = 0x1234;
+  public static final Lineage LINEAGE = new Lineage(CLUSTER, 1);
+  public static final WriterIdentity HOLDER = new WriterIdentity("agent-1", "host-1", 1);
 
   /** Every few revisions become a part; no heartbeat comes in between. */
-  static final WriterSettings SMALL_PARTS =
+  public static final WriterSettings SMALL_PARTS =
       new WriterSettings(1, 3_000, 1, 1, Duration.ofHours(1), Clock.systemUTC());
 
   private Histories() {}
 
   /** A base at revision 30 and a tail to 60, without what may follow its last Complete. */
-  static List<StreamItem> some(long seed) {
+  public static List<StreamItem> some(long seed) {
     List<StreamItem> items = new RandomHistory(seed).stream(30, 60);
     int end = items.size();
     while (!(items.get(end - 1) instanceof Complete)) {
@@ -49,13 +57,13 @@ final class Histories {
     return List.copyOf(items.subList(0, end));
   }
 
-  static RepositoryWriter writer(ObjectStore store) throws IOException {
+  public static RepositoryWriter writer(ObjectStore store) throws IOException {
     return Writers.open(
         Repository.openOrCreate(store), CLUSTER, HOLDER, TakeoverTimeout.WHEN_SILENT, SMALL_PARTS);
   }
 
   /** Feeds the items, with a commit after every so many Completes, and at the end. */
-  static void feed(RepositoryWriter writer, List<StreamItem> items, int revisionsPerCommit)
+  public static void feed(RepositoryWriter writer, List<StreamItem> items, int revisionsPerCommit)
       throws IOException, InterruptedException {
     int completes = 0;
     for (StreamItem item : items) {
@@ -67,7 +75,7 @@ final class Histories {
     writer.commit();
   }
 
-  static void write(ObjectStore store, List<StreamItem> items, int revisionsPerCommit)
+  public static void write(ObjectStore store, List<StreamItem> items, int revisionsPerCommit)
       throws IOException, InterruptedException {
     try (RepositoryWriter writer = writer(store)) {
       feed(writer, items, revisionsPerCommit);
@@ -75,7 +83,7 @@ final class Histories {
   }
 
   /** What is behind the position in these items: all of them where there is no base yet. */
-  static List<StreamItem> behind(ResumePosition position, List<StreamItem> items) {
+  public static List<StreamItem> behind(ResumePosition position, List<StreamItem> items) {
     if (position.end().isEmpty()) {
       return items;
     }
@@ -84,21 +92,21 @@ final class Histories {
     return items.subList(last + 1, items.size());
   }
 
-  static List<StreamItem> read(ObjectStore store) throws IOException, InterruptedException {
+  public static List<StreamItem> read(ObjectStore store) throws IOException, InterruptedException {
     return read(source(store).openAtBase(Reason.INITIAL), StreamOrder.atBase());
   }
 
   /** The number of the newest entry. */
-  static long lastSeq(ObjectStore store) throws IOException {
+  public static long lastSeq(ObjectStore store) throws IOException {
     return ResumePosition.last(Repository.open(store).log(LINEAGE)).orElseThrow().seq();
   }
 
-  static RepositorySource source(ObjectStore store) throws IOException {
+  public static RepositorySource source(ObjectStore store) throws IOException {
     Repository repository = Repository.open(store);
     return new RepositorySource(repository, repository.newest(CLUSTER).orElseThrow());
   }
 
-  static List<StreamItem> read(RevisionStream stream, StreamOrder order)
+  public static List<StreamItem> read(RevisionStream stream, StreamOrder order)
       throws IOException, InterruptedException {
     List<StreamItem> items = new ArrayList<>();
     try (CheckedStream checked = new CheckedStream(stream, order)) {
@@ -110,7 +118,7 @@ final class Histories {
   }
 
   /** The same objects in a store of their own. */
-  static ObjectStore copyOf(ObjectStore store) throws IOException {
+  public static ObjectStore copyOf(ObjectStore store) throws IOException {
     ObjectStore copy = new MemoryObjectStore();
     Iterator<StoredObject> all = store.list("", "");
     while (all.hasNext()) {
@@ -123,12 +131,12 @@ final class Histories {
   }
 
   /** Something that two do at the same time. */
-  interface Work {
+  public interface Work {
     void run() throws IOException, InterruptedException;
   }
 
   /** Work whose failure ends the test; one that asks to be repeated is passed over. */
-  static Runnable repeatable(Work work) {
+  public static Runnable repeatable(Work work) {
     return () -> {
       try {
         work.run();

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.write.RepositoryWriter;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;

@@ -3,9 +3,15 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.lineage.Succession;
+import io.lodestone.repository.lineage.Successions;
 import io.lodestone.repository.maintenance.AcceptFindings;
 import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.verdict.BackupAudit;
+import io.lodestone.repository.verdict.BackupVerdict;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.time.Clock;

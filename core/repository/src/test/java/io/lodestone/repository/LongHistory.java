@@ -24,14 +24,14 @@ import java.util.TreeMap;
  * every few days, now and then revisions that were compacted before the agent came. The seed
  * decides everything.
  */
-final class LongHistory {
+public final class LongHistory {
   private final Random random;
   private final TreeMap<Revision, RevisionRecord> rows = new TreeMap<>();
   private final Map<ByteString, KeyValue> live = new HashMap<>();
   private long head = 1;
   private Instant now = Instant.parse("2026-01-01T00:17:00Z");
 
-  LongHistory(long seed) {
+  public LongHistory(long seed) {
     this.random = new Random(seed);
   }
 
@@ -40,7 +40,7 @@ final class LongHistory {
   }
 
   /** A base, and what comes after it for a few days. */
-  List<StreamItem> nextStretch() {
+  public List<StreamItem> nextStretch() {
     int missed = random.nextInt(5) == 0 ? 1 + random.nextInt(4) : 0;
     for (int i = 0; i < missed; i++) {
       pass();

@@ -3,10 +3,15 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.api.KeyRange;
+import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.CountingStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.retention.CompactionLevels;
 import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.WriterSettings;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.End;
 import java.nio.file.Path;

@@ -1,7 +1,11 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.describe.RepositoryDescriber;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.Writers;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.StreamContract;

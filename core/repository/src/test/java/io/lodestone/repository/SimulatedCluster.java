@@ -4,7 +4,13 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.RepositoryWriter;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.Writers;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -22,7 +28,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** A cluster's history as an agent receives it: one put a second, each a revision. */
-final class SimulatedCluster {
+public final class SimulatedCluster {
 
   private static final int KEYS = 12;
 
@@ -32,38 +38,38 @@ final class SimulatedCluster {
   private long revision = 1;
   private Instant now;
 
-  SimulatedCluster(long id, long seed, Instant start) {
+  public SimulatedCluster(long id, long seed, Instant start) {
     this.id = id;
     this.random = new Random(seed);
     this.now = start;
   }
 
   /** A cluster that was restored from this one at a revision, a minute from now. */
-  SimulatedCluster restored(long newId, long at) {
+  public SimulatedCluster restored(long newId, long at) {
     SimulatedCluster restored = new SimulatedCluster(newId, random.nextLong(), now.plusSeconds(60));
     rows.stream().filter(row -> row.main() <= at).forEach(restored.rows::add);
     restored.revision = at;
     return restored;
   }
 
-  long id() {
+  public long id() {
     return id;
   }
 
-  Instant now() {
+  public Instant now() {
     return now;
   }
 
-  long revision() {
+  public long revision() {
     return revision;
   }
 
-  void moveClock(Duration by) {
+  public void moveClock(Duration by) {
     now = now.plus(by);
   }
 
   /** Makes so many revisions. */
-  List<StreamItem> write(int count) {
+  public List<StreamItem> write(int count) {
     List<StreamItem> items = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       byte[] value = new byte[1_200];
@@ -84,7 +90,7 @@ final class SimulatedCluster {
   }
 
   /** Lets a second pass. */
-  List<StreamItem> idle() {
+  public List<StreamItem> idle() {
     now = now.plusSeconds(1);
     return List.of(new Complete(revision, now));
   }
@@ -92,7 +98,7 @@ final class SimulatedCluster {
   /**
    * @param compacted -1 for never
    */
-  List<StreamItem> base(Reason reason, long compacted) {
+  public List<StreamItem> base(Reason reason, long compacted) {
     now = now.plusSeconds(1);
     List<StreamItem> items = new ArrayList<>();
     items.add(new BaseStart(new StreamOrigin(id, 1, "3.5.30"), now, reason));
@@ -110,7 +116,7 @@ final class SimulatedCluster {
   }
 
   /** Stores items as an agent that starts, commits each list, and stops. */
-  Lineage backUp(ObjectStore store, List<List<StreamItem>> commits) throws Exception {
+  public Lineage backUp(ObjectStore store, List<List<StreamItem>> commits) throws Exception {
     Repository repository = Repository.openOrCreate(store);
     try (RepositoryWriter writer =
         Writers.open(

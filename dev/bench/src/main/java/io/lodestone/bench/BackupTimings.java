@@ -1,12 +1,12 @@
 package io.lodestone.bench;
 
 import com.google.common.collect.Streams;
-import io.lodestone.repository.CompactionLevels;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.CompactionLevels;
 import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.WriterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.ClusterLogin;
-import io.lodestone.repository.RepositoryReference;
+import io.lodestone.repository.storage.RepositoryReference;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.tls.SecretSource;

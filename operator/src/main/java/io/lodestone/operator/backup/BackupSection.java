@@ -7,7 +7,7 @@ import io.lodestone.operator.access.References;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.operator.crd.ResourceJson;
-import io.lodestone.repository.RepositoryReference;
+import io.lodestone.repository.storage.RepositoryReference;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

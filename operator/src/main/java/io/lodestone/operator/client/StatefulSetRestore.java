@@ -11,7 +11,7 @@ import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.RestoreResource;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.time.Duration;

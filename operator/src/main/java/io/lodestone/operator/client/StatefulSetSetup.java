@@ -12,7 +12,7 @@ import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.RepositorySpec;
-import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.retention.RetentionPolicy;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.time.Duration;

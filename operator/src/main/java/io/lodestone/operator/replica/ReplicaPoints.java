@@ -1,6 +1,6 @@
 package io.lodestone.operator.replica;
 
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.settings.Times;
 import java.time.Clock;
 import java.time.Instant;

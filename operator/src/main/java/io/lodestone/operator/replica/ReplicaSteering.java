@@ -8,7 +8,7 @@ import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaPromotion;
 import io.lodestone.client.ReplicaState;
 import io.lodestone.operator.crd.EtcdReplicaSpec;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.lodestone.api.Harm;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreListener;
 import io.lodestone.restore.users.RecordedUsers;

@@ -19,7 +19,7 @@ import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.operator.job.JobChannel;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.deletions.AmbiguousDeletionException;
 import io.lodestone.restore.DataDirectories;
 import io.lodestone.restore.FullRestore;

@@ -18,7 +18,7 @@ import io.lodestone.operator.crd.EtcdRestoreSpec.DataFormat;
 import io.lodestone.operator.crd.EtcdRestoreSpec.IntoVolumes;
 import io.lodestone.operator.crd.EtcdRestoreSpec.ReplacePolicy;
 import io.lodestone.operator.repair.RepairContainer;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
 import java.nio.file.Path;
 import java.util.List;

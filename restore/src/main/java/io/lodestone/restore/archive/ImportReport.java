@@ -2,7 +2,7 @@ package io.lodestone.restore.archive;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.lodestone.restore.archive;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.EncryptionRule;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.EncryptionRule;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.WriterSettings;
 import io.lodestone.restore.access.ResolvedRepository;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.revisions.files.ScratchDirectory;

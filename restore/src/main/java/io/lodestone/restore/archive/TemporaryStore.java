@@ -1,7 +1,7 @@
 package io.lodestone.restore.archive;
 
+import io.lodestone.repository.objects.FileObjectStore;
 import io.lodestone.repository.objects.ForwardingStore;
-import io.lodestone.repository.objects.file.FileObjectStore;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import org.slf4j.Logger;

@@ -15,7 +15,7 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.stream.EngineSink;
-import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.notes.SourceHash;
 import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.restore.drill.DrillReport.CapturedHash;

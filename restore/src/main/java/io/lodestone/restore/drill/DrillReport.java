@@ -1,7 +1,7 @@
 package io.lodestone.restore.drill;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.notes.SourceHash;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.revisions.digest.HashKv;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.keyspace.LeaseKeys;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.RevisionBump;

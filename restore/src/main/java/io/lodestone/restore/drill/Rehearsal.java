@@ -2,11 +2,11 @@ package io.lodestone.restore.drill;
 
 import com.google.common.base.Stopwatch;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RehearsalRecord;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.RehearsalRecord;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.controlplane.ApiServer;
 import io.lodestone.settings.InvalidConfigException;

@@ -1,6 +1,6 @@
 package io.lodestone.restore.drill;
 
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.revisions.digest.LiveKeysDigest;
 import java.io.IOException;
 import java.util.Optional;

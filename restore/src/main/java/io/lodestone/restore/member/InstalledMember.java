@@ -3,7 +3,7 @@ package io.lodestone.restore.member;
 import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.replay.AppliedRevision;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.DataDirectories;
 import io.lodestone.restore.FullRestore;
 import io.lodestone.restore.Restore;

@@ -2,7 +2,7 @@ package io.lodestone.restore.member;
 
 import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.BackendQuota;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.kept.MachinePreparation;

@@ -1,7 +1,7 @@
 package io.lodestone.restore.member;
 
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import java.time.Instant;
 import java.util.List;

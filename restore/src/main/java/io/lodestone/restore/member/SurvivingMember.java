@@ -8,7 +8,7 @@ import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.replay.UnstartedMembers;
 import io.lodestone.etcdfile.wal.MemberLog;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;

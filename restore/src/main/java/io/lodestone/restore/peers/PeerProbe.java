@@ -13,7 +13,7 @@ import io.lodestone.client.MetricsScraper;
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.etcdfile.db.MemberJson;
 import io.lodestone.json.JsonMappers;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

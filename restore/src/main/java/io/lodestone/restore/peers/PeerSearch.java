@@ -1,6 +1,6 @@
 package io.lodestone.restore.peers;
 
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lodestone.restore.peers;
 
 import io.lodestone.api.ClusterId;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import java.util.Collections;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.lodestone.restore.peers;
 
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.restore.plan.RecoveryListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.Internal;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
-import io.lodestone.repository.LogTail;
+import io.lodestone.repository.point.LogTail;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.member.MachineSurvey;
 import io.lodestone.restore.peers.PeerStatus;

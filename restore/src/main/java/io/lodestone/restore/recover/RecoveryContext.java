@@ -2,7 +2,7 @@ package io.lodestone.restore.recover;
 
 import com.google.common.base.Preconditions;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.member.SurveyRequest;
 import io.lodestone.restore.plan.RecoveryPlan;

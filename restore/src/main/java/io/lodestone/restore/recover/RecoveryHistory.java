@@ -4,14 +4,15 @@ import io.lodestone.api.ClusterId;
 import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
-import io.lodestone.repository.ClusterStart;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
-import io.lodestone.repository.OptionalWrites;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.Succession.Cause;
-import io.lodestone.repository.Successions;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.contents.BackupContents;
+import io.lodestone.repository.lineage.Succession.Cause;
+import io.lodestone.repository.lineage.Successions;
+import io.lodestone.repository.notes.ClusterStart;
+import io.lodestone.repository.notes.OptionalWrites;
+import io.lodestone.repository.point.LogTail;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.machine.kubeadm.LostNodes;
 import io.lodestone.restore.plan.RecoveryPlan;
 import java.io.IOException;
@@ -129,7 +130,8 @@ public final class RecoveryHistory {
 
   /** Returns the lineage whose cluster a plan has replaced. */
   Optional<Lineage> replacedBy(RecoveryPlan plan) {
-    return read(repository -> new Successions(repository).replacedBy(plan.cluster().clusterId().value()))
+    return read(repository ->
+            new Successions(repository).replacedBy(plan.cluster().clusterId().value()))
         .flatMap(found -> found);
   }
 
@@ -144,8 +146,8 @@ public final class RecoveryHistory {
     return recovered.isEmpty() || replaced.isEmpty()
         ? Optional.empty()
         : LostNodes.between(
-            repository.contents(replaced.get(), spoolDirectory),
-            repository.contents(recovered.get(), spoolDirectory));
+            new BackupContents(repository, replaced.get(), spoolDirectory),
+            new BackupContents(repository, recovered.get(), spoolDirectory));
   }
 
   /** Records the revision at which a plan's cluster starts, so that a later one starts above it. */

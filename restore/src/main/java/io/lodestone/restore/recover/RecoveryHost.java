@@ -3,7 +3,7 @@ package io.lodestone.restore.recover;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.BackendQuota;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
 import io.lodestone.restore.member.MachineSurvey;

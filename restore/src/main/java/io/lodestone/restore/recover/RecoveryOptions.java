@@ -3,7 +3,7 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.Consent;
 import io.lodestone.client.ClientRemedy;
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Machine;

@@ -7,7 +7,7 @@ import io.lodestone.api.Remedy;
 import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
-import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.notes.OptionalWrites;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.PointData;
 import io.lodestone.restore.plan.MachinePlan;

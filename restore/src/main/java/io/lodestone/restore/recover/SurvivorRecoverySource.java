@@ -2,8 +2,8 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.member.MemberData;
 import io.lodestone.restore.member.MemberExport;

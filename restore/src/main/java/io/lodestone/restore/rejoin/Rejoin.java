@@ -9,7 +9,7 @@ import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.etcdfile.member.BackendQuota;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;

@@ -2,7 +2,7 @@ package io.lodestone.restore.rejoin;
 
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.peers.PeerStatus;

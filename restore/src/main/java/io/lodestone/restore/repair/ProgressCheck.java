@@ -3,7 +3,7 @@ package io.lodestone.restore.repair;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.DataCondition;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.peers.PeerStatus;
 import io.lodestone.restore.recover.OldCluster;

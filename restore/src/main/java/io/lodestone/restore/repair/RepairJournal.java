@@ -10,7 +10,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.json.JsonMappers;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;

@@ -6,7 +6,7 @@ import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.etcdfile.salvage.SalvageReport;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
 import io.lodestone.restore.member.PointData;

@@ -3,7 +3,7 @@ package io.lodestone.restore.repair;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.member.DataCondition;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.etcd.BitnamiScripts;
 import io.lodestone.restore.member.Membership;

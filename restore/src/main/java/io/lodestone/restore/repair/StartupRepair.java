@@ -9,7 +9,7 @@ import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
 import io.lodestone.etcdfile.member.DataCondition;
-import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.notes.OptionalWrites;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.find.InstallationFinder;

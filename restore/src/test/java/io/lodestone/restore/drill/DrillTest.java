@@ -8,7 +8,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.revisions.MemoryStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;

@@ -2,11 +2,11 @@ package io.lodestone.restore.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.repository.MemberList;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.RecordedMembers;

@@ -7,7 +7,7 @@ import com.google.common.base.Stopwatch;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.MetricsScraper;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.Installation.ClientAccess;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.sandbox.EtcdCluster;

@@ -2,9 +2,9 @@ package io.lodestone.restore.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.repository.LogTail;
 import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.point.LogTail;
 import io.lodestone.testkit.simulation.SimulatedProcess;
 import io.lodestone.testkit.simulation.Simulation;
 import java.time.Duration;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.archive.SnapshotImport;
 import java.io.IOException;
 import java.nio.file.Path;

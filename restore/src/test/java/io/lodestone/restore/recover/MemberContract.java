@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.DataCondition;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.member.LocalMember;

@@ -2,7 +2,7 @@ package io.lodestone.restore.recover;
 
 import com.google.common.base.Verify;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

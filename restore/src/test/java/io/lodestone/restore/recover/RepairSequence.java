@@ -2,8 +2,8 @@ package io.lodestone.restore.recover;
 
 import com.google.common.base.Verify;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.verdict.BackupVerdict;
 import io.lodestone.restore.recover.EventSequence.Event;
 import io.lodestone.restore.recover.ModelCluster.Copy;
 import io.lodestone.restore.recover.SimulatedOperator.Choice;

@@ -6,7 +6,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Remark;

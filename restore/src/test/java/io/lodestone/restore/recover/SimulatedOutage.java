@@ -1,9 +1,6 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryWriter;
-import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.journal.Checkpoint;
 import io.lodestone.repository.journal.Journal;
@@ -12,6 +9,9 @@ import io.lodestone.repository.journal.JournalReplay;
 import io.lodestone.repository.journal.JournalTail;
 import io.lodestone.repository.journal.PendingItems;
 import io.lodestone.repository.lookup.SelectedRows;
+import io.lodestone.repository.point.ResumePosition;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.RepositoryWriter;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;

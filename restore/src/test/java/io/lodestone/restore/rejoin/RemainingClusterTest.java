@@ -3,7 +3,7 @@ package io.lodestone.restore.rejoin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.recover.ModelData;
 import io.lodestone.restore.recover.SimulatedMachine;

@@ -2,14 +2,14 @@ package io.lodestone.restore.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryWriter;
-import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.journal.JournalLocation;
+import io.lodestone.repository.point.LogTail;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.RepositoryWriter;
+import io.lodestone.repository.write.TakeoverTimeout;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.recover.ModelData;
 import io.lodestone.restore.recover.OutageJournalFiles;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.api.ClusterId;
 import io.lodestone.etcdfile.member.DataCondition;
-import io.lodestone.repository.MemberList;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.recover.ModelData;
 import io.lodestone.restore.recover.SimulatedMachine;
 import io.lodestone.restore.remedy.RecoveryRemedy;

@@ -11,7 +11,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.run.Runner;
-import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.write.WriterSettings;
 import io.lodestone.restore.archive.ImportReport;
 import io.lodestone.restore.archive.ImportReport.Outcome;
 import io.lodestone.restore.archive.SnapshotImport;

@@ -19,7 +19,7 @@ import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.run.Runner;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.notes.ConfiguredCluster;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.archive.BackupDestination;
 import java.io.IOException;

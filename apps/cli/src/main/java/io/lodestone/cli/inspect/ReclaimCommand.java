@@ -22,7 +22,7 @@ import io.lodestone.inspect.space.MemberSpace;
 import io.lodestone.inspect.space.Reclaim;
 import io.lodestone.inspect.space.ReclaimPlan;
 import io.lodestone.inspect.space.ReclaimResult;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.access.RepositoryRequest;
 import io.lodestone.restore.access.ResolvedRepository;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.write.WriterSettings;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

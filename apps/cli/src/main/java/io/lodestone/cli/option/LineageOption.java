@@ -1,8 +1,8 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageResolver;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.resolve.LineageResolver;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.BackupRepository;
 import java.io.IOException;
 import java.time.Clock;

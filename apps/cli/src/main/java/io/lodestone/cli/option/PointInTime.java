@@ -1,6 +1,6 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;

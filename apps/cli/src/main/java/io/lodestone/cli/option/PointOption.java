@@ -1,6 +1,6 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

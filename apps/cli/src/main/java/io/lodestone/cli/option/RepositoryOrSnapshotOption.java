@@ -1,6 +1,6 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.access.AccessResolver;

@@ -1,8 +1,8 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.source.RecoveryTarget;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.Restore;
 import java.io.IOException;
 import java.util.Optional;

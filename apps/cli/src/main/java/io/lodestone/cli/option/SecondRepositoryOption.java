@@ -1,7 +1,7 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.Repository;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

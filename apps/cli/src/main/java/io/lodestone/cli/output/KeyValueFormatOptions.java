@@ -7,7 +7,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.kubernetes.codec.StorageCodec;
-import io.lodestone.repository.KeyVersion;
+import io.lodestone.repository.contents.KeyVersion;
 import java.util.Base64;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;

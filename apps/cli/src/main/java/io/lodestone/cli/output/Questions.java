@@ -4,7 +4,7 @@ import io.lodestone.api.Consent;
 import io.lodestone.api.Harm;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.repository.resolve.RecoveryMoment;
 import io.lodestone.settings.Numbers;
 import java.io.BufferedReader;
 import java.io.IOException;

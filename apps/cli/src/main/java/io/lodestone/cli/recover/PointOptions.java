@@ -5,7 +5,7 @@ import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.output.Questions;
 import io.lodestone.cli.restore.LeaseHolderReport;
 import io.lodestone.operator.client.StatefulSetRestore;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.recover.Recovery;
 import java.io.IOException;
 import java.util.Optional;

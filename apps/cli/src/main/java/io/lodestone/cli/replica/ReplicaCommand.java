@@ -16,7 +16,7 @@ import io.lodestone.replica.ReplicaListener;
 import io.lodestone.replica.ReplicaMode;
 import io.lodestone.replica.Standby;
 import io.lodestone.replica.StandbyBuilder;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.access.RepositoryRequest;
 import io.lodestone.restore.access.ResolvedRepository;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;

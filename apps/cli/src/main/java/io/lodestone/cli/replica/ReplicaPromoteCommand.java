@@ -18,7 +18,7 @@ import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaPromotion;
 import io.lodestone.client.ReplicaState;
 import io.lodestone.replica.ReplicaDirectorySource;
-import io.lodestone.repository.UsedRevisions;
+import io.lodestone.repository.lineage.UsedRevisions;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.FullRestore;

@@ -2,7 +2,7 @@ package io.lodestone.cli.replica;
 
 import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.process.Ending;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

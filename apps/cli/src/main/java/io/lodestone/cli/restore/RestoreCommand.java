@@ -14,7 +14,7 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.run.Runner;
 import io.lodestone.concurrent.BackgroundTask;
-import io.lodestone.repository.LogTail;
+import io.lodestone.repository.point.LogTail;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.OtherPointException;
 import io.lodestone.restore.PreparedRestore;

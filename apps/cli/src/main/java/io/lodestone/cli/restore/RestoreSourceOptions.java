@@ -10,7 +10,7 @@ import io.lodestone.cli.option.RestorePointOptions;
 import io.lodestone.cli.option.SecondRepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.replica.ReplicaDirectorySource;
-import io.lodestone.repository.RepositoryCopySettings;
+import io.lodestone.repository.copy.RepositoryCopySettings;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;

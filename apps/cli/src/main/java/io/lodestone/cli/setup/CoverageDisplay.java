@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.lodestone.api.Quantities;
 import io.lodestone.backup.status.Coverage;
-import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.describe.RepositoryDescription.Range;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.lodestone.cli.setup;
 
-import io.lodestone.repository.Succession;
+import io.lodestone.repository.lineage.Succession;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;

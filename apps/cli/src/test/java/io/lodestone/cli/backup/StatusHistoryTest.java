@@ -11,7 +11,7 @@ import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.cli.Cli;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.restore.access.SettingsLocation;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.sandbox.EtcdCluster;

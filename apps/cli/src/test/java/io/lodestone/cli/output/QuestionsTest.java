@@ -3,8 +3,8 @@ package io.lodestone.cli.output;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.resolve.RecoveryMoment;
 import java.io.BufferedReader;
 import java.io.PrintWriter;
 import java.io.StringReader;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.Cli;
-import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;

@@ -13,7 +13,7 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.cli.Cli;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.Restore;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.cli.Cli;
 import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.repository.MemberList;
-import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.InitialCluster;

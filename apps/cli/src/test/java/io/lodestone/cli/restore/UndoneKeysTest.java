@@ -12,7 +12,7 @@ import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.backup.Backup;
 import io.lodestone.cli.Cli;
 import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.repository.Undo;
+import io.lodestone.repository.source.Undo;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;

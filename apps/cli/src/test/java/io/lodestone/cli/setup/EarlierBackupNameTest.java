@@ -2,8 +2,8 @@ package io.lodestone.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Succession;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.lineage.Succession;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.lodestone.cli.soak;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.CompactionLevels;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageResolver;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.resolve.LineageResolver;
+import io.lodestone.repository.retention.CompactionLevels;
 import io.lodestone.repository.retention.Expiry;
 import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.write.WriterSettings;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
 import java.time.Clock;

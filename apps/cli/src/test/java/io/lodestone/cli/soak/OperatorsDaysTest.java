@@ -1,8 +1,8 @@
 package io.lodestone.cli.soak;
 
 import com.google.common.base.Splitter;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;

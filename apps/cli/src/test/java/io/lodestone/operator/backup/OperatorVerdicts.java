@@ -2,8 +2,8 @@ package io.lodestone.operator.backup;
 
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.metrics.ClusterMetrics;
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.console.config.ClusterConfig.BackupConfig;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.ShellCommand;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.util.stream.Collectors;
 
 /**

@@ -2,9 +2,9 @@ package io.lodestone.console.action;
 
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.point.RestorePlan;
+import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
 import java.io.IOException;

@@ -18,7 +18,7 @@ import io.lodestone.inspect.ClusterInspections;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionHistory;
 import io.lodestone.inspect.InspectionRun;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

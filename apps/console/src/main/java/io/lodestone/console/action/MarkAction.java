@@ -5,10 +5,10 @@ import io.lodestone.api.Target;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
-import io.lodestone.repository.Mark;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.notes.Mark;
 import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.point.RestorePlan;
+import io.lodestone.repository.source.RepositorySource;
 import java.io.IOException;
 import java.util.List;
 

@@ -3,11 +3,11 @@ package io.lodestone.console.action;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RepositoryDescription;
-import io.lodestone.repository.VerifyReport;
-import io.lodestone.repository.verify.RepositoryDescriber;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.describe.RepositoryDescriber;
+import io.lodestone.repository.describe.RepositoryDescription;
 import io.lodestone.repository.verify.RepositoryVerifier;
+import io.lodestone.repository.verify.VerifyReport;
 import java.io.IOException;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Failure;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.lodestone.console.text.Link;
 import io.lodestone.kubernetes.backup.SelectedObjects;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.kubernetes.resource.ObjectQuery;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.deletions.Deletion;
 import io.lodestone.repository.deletions.DeletionFinder;
 import io.lodestone.repository.deletions.ObjectStorage;

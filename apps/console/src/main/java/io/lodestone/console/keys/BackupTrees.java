@@ -5,7 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.tree.IndexedKey;
 import io.lodestone.repository.tree.IndexedLevel;
 import io.lodestone.repository.tree.MomentIndexes;

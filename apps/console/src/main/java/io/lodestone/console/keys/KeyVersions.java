@@ -9,7 +9,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Failure;
 import io.lodestone.console.request.Parameters;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.contents.BackupContents;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

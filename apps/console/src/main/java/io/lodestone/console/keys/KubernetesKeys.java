@@ -12,7 +12,7 @@ import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
-import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.resolve.LineageResolver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

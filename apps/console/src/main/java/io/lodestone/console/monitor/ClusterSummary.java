@@ -2,8 +2,8 @@ package io.lodestone.console.monitor;
 
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.inspect.InspectionFinding.Verdict;
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.notes.DrillProof;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

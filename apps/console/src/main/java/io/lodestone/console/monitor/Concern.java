@@ -5,7 +5,7 @@ import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.RemedyCommands;
 import io.lodestone.inspect.InspectionFinding.Verdict;
-import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionHistory;
 import io.lodestone.inspect.InspectionRun;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;

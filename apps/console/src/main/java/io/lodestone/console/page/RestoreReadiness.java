@@ -3,7 +3,7 @@ package io.lodestone.console.page;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Concern;
 import io.lodestone.console.text.Formats;
-import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

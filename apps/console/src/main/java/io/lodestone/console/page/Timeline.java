@@ -2,7 +2,7 @@ package io.lodestone.console.page;
 
 import io.lodestone.console.page.BackupsPage.Base;
 import io.lodestone.console.page.BackupsPage.Span;
-import io.lodestone.repository.RepositoryDescription;
+import io.lodestone.repository.describe.RepositoryDescription;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

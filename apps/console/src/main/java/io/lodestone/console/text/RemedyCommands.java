@@ -1,9 +1,9 @@
 package io.lodestone.console.text;
 
 import io.lodestone.api.Remedy;
-import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.remedy.LineageRemedy;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.verdict.BackupVerdict;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -11,7 +11,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.console.text.Formats;
 import io.lodestone.json.JsonMappers;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.io.IOException;
 import java.util.function.Function;
 

@@ -1,7 +1,7 @@
 package io.lodestone.ctl.view;
 
-import io.lodestone.repository.BackupContents;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.restore.access.ResolvedRepository;
 import java.io.Closeable;
 import java.io.IOException;

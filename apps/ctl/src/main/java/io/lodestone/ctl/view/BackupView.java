@@ -13,7 +13,7 @@ import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.KubernetesBackup;
 import io.lodestone.kubernetes.codec.DecodedValue;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.tree.BackupTree;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.lodestone.kubernetes.resource.CustomTypes;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ResourceType;
-import io.lodestone.repository.BackupState;
+import io.lodestone.repository.contents.BackupState;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.EntryCursor;
 import io.lodestone.revisions.spill.SpillingMap;

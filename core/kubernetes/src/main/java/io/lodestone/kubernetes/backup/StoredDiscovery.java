@@ -6,7 +6,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.kubernetes.conversion.ApiDiscovery;
 import io.lodestone.kubernetes.resource.KeyLayout;
-import io.lodestone.repository.BackupState;
+import io.lodestone.repository.contents.BackupState;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;

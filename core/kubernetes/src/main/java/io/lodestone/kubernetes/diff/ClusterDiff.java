@@ -11,7 +11,7 @@ import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ObjectSelection;
 import io.lodestone.kubernetes.resource.ResourceType;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.ArrayList;

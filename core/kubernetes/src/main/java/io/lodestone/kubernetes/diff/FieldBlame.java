@@ -2,7 +2,7 @@ package io.lodestone.kubernetes.diff;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.kubernetes.diff.FieldChange.FieldAuthor;
-import io.lodestone.repository.KeyVersion;
+import io.lodestone.repository.contents.KeyVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.ClusterLogin;
 import io.lodestone.client.Credentials;
 import io.lodestone.client.Endpoint;
-import io.lodestone.repository.RepositoryReference;
+import io.lodestone.repository.storage.RepositoryReference;
 import io.lodestone.restore.access.RepositoryRequest.Need;
 import io.lodestone.restore.machine.kept.AgentFiles;
 import io.lodestone.restore.machine.units.AgentUnit;

@@ -1,15 +1,15 @@
 package io.lodestone.restore.access;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.EncryptionRule;
-import io.lodestone.repository.KeysetCheck;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.EncryptionRule;
+import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.verdict.KeysetCheck;
 import io.lodestone.restore.settings.AgentSettings;
 import java.io.IOException;
 import java.nio.file.Files;

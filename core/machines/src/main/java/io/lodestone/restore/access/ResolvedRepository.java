@@ -1,10 +1,10 @@
 package io.lodestone.restore.access;
 
-import io.lodestone.repository.ConfiguredCluster;
-import io.lodestone.repository.RepositoryReference;
+import io.lodestone.repository.notes.ConfiguredCluster;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.RepositoryReference;
 import io.lodestone.restore.settings.AgentSettings;
 import java.util.Map;
 import java.util.Optional;

@@ -1,20 +1,18 @@
 package io.lodestone.repository.copy;
 
 import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.FencedLogWriter;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageNotes;
-import io.lodestone.repository.RepositoryCopyReport;
-import io.lodestone.repository.RepositoryCopySettings;
-import io.lodestone.repository.TakeoverTimeout;
-import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.notes.DamageListener;
+import io.lodestone.repository.notes.LineageNotes;
+import io.lodestone.repository.write.FencedLogWriter;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.SpanReservation;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.WriterSettings;
 import java.io.IOException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,8 +1,5 @@
 package io.lodestone.repository.copy;
 
-import io.lodestone.repository.EntryBuilder;
-import io.lodestone.repository.EntryBuilder.Content;
-import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
@@ -21,7 +18,10 @@ import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.format.Span;
 import io.lodestone.repository.point.LogStream;
+import io.lodestone.repository.write.EntryBuilder;
+import io.lodestone.repository.write.EntryBuilder.Content;
 import io.lodestone.repository.write.PartUploader;
+import io.lodestone.repository.write.WriterSettings;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;

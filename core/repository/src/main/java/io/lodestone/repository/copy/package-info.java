@@ -1,5 +1,5 @@
 /**
- * Copies a log into a second repository, and continues where the last copy ended. Start with {@link
- * RepositoryCopyRun}.
+ * Copies lineages into a second repository, and continues where the last copy ended. Start with
+ * {@link RepositoryCopy}.
  */
 package io.lodestone.repository.copy;

@@ -1,7 +1,7 @@
 package io.lodestone.repository.deletions;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,7 +1,7 @@
 package io.lodestone.repository.deletions;
 
-import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.RecoveryTarget.Incident;
+import io.lodestone.repository.source.RecoveryTarget;
+import io.lodestone.repository.source.RecoveryTarget.Incident;
 import java.util.Optional;
 
 /**

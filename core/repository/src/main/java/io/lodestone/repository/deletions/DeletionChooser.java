@@ -3,9 +3,9 @@ package io.lodestone.repository.deletions;
 import static io.lodestone.repository.deletions.DeletionWindow.NEARBY;
 
 import com.google.common.collect.Lists;
-import io.lodestone.repository.RecoveryTarget.Incident;
-import io.lodestone.repository.Undo;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
+import io.lodestone.repository.source.RecoveryTarget.Incident;
+import io.lodestone.repository.source.Undo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,15 +4,15 @@ import static io.lodestone.repository.deletions.DeletionWindow.NEARBY;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.deletions.AmbiguousDeletionException.Candidate;
 import io.lodestone.repository.deletions.Bursts.Grouping;
 import io.lodestone.repository.deletions.ClusterDeletions.Start;
 import io.lodestone.repository.deletions.Timeline.Event;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

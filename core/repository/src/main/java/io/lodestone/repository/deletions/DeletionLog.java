@@ -2,14 +2,14 @@ package io.lodestone.repository.deletions;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.BackupContents;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.deletions.Bursts.Grouping;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param spool the folder for temporary files
  * @param objectsAhead how many parts of about 8 MiB are read ahead
  */
-record DeletionLog(
+public record DeletionLog(
     Repository repository,
     Lineage lineage,
     RecoveryPointIndex index,
@@ -28,7 +28,7 @@ record DeletionLog(
     Path spool,
     int objectsAhead) {
   static final int OBJECTS_AHEAD = 4;
-  static final long FIRST_WINDOW = 20_000;
+  public static final long FIRST_WINDOW = 20_000;
   static final int WINDOW_GROWTH = 8;
 
   /** Chooses among a window's deletions; empty if there is none, or if it must read further. */

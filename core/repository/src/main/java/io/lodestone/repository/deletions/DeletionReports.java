@@ -1,11 +1,11 @@
 package io.lodestone.repository.deletions;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageNotes;
-import io.lodestone.repository.Mark;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.notes.LineageNotes;
+import io.lodestone.repository.notes.Mark;
 import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.source.RepositorySource;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.lodestone.repository.deletions;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** What the search for deletions knows of the way Kubernetes stores its objects. Immutable. */
 public final class ObjectStorage {
   /** Kubernetes and OpenShift with their default prefixes, without keys for encrypted objects. */
-  static final ObjectStorage DEFAULT =
+  public static final ObjectStorage DEFAULT =
       new ObjectStorage(KeyGroup.ETCD_PREFIXES, KeyValue::getValue);
 
   private static final ByteString ENCRYPTED = ByteString.copyFromUtf8("k8s:enc:");

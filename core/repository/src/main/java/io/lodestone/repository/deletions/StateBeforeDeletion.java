@@ -3,12 +3,12 @@ package io.lodestone.repository.deletions;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.repository.BackupContents;
-import io.lodestone.repository.BackupState;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.Undo;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.contents.BackupContents;
+import io.lodestone.repository.contents.BackupState;
 import io.lodestone.repository.lookup.KeyOverlay;
+import io.lodestone.repository.source.Undo;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.spill.EntryCursor;
@@ -83,7 +83,7 @@ public final class StateBeforeDeletion implements Closeable {
   }
 
   /** Returns empty if the lineage has no deletion of any of the keys. */
-  static Optional<StateBeforeDeletion> find(
+  public static Optional<StateBeforeDeletion> find(
       Repository repository, Lineage lineage, DeletedSelection selection, Path spool)
       throws IOException {
     DeletionLog log = DeletionLog.open(repository, lineage, spool, DeletionLog.OBJECTS_AHEAD);

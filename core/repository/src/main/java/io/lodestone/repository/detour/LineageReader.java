@@ -2,13 +2,13 @@ package io.lodestone.repository.detour;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,8 +1,7 @@
 package io.lodestone.repository.detour;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
@@ -12,6 +11,7 @@ import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.point.RestorePlan;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;

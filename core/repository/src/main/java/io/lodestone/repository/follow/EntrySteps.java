@@ -1,6 +1,5 @@
 package io.lodestone.repository.follow;
 
-import io.lodestone.repository.LogStep;
 import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;

@@ -1,6 +1,6 @@
 /**
- * Cuts the entries of a backup log into the steps that a copy lacks, for {@code LogFeed}. Needs
- * only read access, and runs on the caller's thread.
+ * Follows a backup while it grows, for a standby. Start at {@link LogFeed}. Needs only read access,
+ * and runs on the caller's thread.
  */
 @NullMarked
 package io.lodestone.repository.follow;

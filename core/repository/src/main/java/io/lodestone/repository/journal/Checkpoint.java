@@ -3,7 +3,7 @@ package io.lodestone.repository.journal;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.point.ResumePosition;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;

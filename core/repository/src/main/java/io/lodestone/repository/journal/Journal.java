@@ -5,7 +5,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.journal.JournalFile.Block;
 import io.lodestone.repository.journal.JournalFile.Label;

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.CompressedFrames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.FrameReader;

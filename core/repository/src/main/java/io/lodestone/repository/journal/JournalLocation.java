@@ -1,6 +1,6 @@
 package io.lodestone.repository.journal;
 
-import io.lodestone.repository.LineageNotes;
+import io.lodestone.repository.notes.LineageNotes;
 import java.io.IOException;
 import java.util.List;
 

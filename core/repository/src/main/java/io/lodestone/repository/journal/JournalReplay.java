@@ -1,7 +1,7 @@
 package io.lodestone.repository.journal;
 
-import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.lookup.LiveRows.Cursor;
+import io.lodestone.repository.point.ResumePosition;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

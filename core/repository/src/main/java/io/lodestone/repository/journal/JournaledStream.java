@@ -6,7 +6,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.lookup.LiveRows.Cursor;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

@@ -1,7 +1,7 @@
 package io.lodestone.repository.lineage;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Succession.Position;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.lineage.Succession.Position;
 import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
 package io.lodestone.repository.lineage;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.RecoveryPointIndex;

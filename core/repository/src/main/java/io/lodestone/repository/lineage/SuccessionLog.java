@@ -3,7 +3,6 @@ package io.lodestone.repository.lineage;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
-import io.lodestone.repository.Succession;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.notes.Notes;

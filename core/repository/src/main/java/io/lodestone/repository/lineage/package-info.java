@@ -1,5 +1,5 @@
 /**
- * Works out how the histories in a repository relate to each other, and drops one. Start with
- * {@link ClusterHistory}.
+ * Works out how the histories in a repository relate to each other. Start with {@link
+ * ClusterHistory}; {@link Successions} records which cluster has replaced which.
  */
 package io.lodestone.repository.lineage;

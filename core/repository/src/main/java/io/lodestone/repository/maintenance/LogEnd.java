@@ -2,9 +2,9 @@ package io.lodestone.repository.maintenance;
 
 import io.lodestone.api.Plan;
 import io.lodestone.api.Target;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.point.LogTail;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.util.List;
 

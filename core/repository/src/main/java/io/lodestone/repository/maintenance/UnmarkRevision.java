@@ -3,9 +3,9 @@ package io.lodestone.repository.maintenance;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Plan;
 import io.lodestone.api.Target;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.storage.Repository;
 
 /** Removes the mark of a revision, so that the retention policy applies to it again. */
 public final class UnmarkRevision {

@@ -5,7 +5,7 @@ import io.lodestone.api.Operation;
 import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.util.List;
 

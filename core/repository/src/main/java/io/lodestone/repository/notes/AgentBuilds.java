@@ -1,7 +1,6 @@
 package io.lodestone.repository.notes;
 
 import io.lodestone.api.BuildInfo;
-import io.lodestone.repository.AgentBuild;
 import io.lodestone.repository.chain.EntryLog;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,9 +1,6 @@
 package io.lodestone.repository.notes;
 
 import com.google.common.base.Ascii;
-import io.lodestone.repository.OptionalWrites;
-import io.lodestone.repository.RehearsalRecord;
-import io.lodestone.repository.TaskRecord;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import java.io.IOException;

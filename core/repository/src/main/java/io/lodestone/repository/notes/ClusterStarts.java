@@ -1,7 +1,5 @@
 package io.lodestone.repository.notes;
 
-import io.lodestone.repository.ClusterStart;
-import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ReadAhead;
 import java.io.IOException;

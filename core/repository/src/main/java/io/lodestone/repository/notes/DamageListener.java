@@ -1,6 +1,5 @@
 package io.lodestone.repository.notes;
 
-import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import java.util.List;

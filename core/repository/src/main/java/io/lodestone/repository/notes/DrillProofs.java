@@ -1,8 +1,5 @@
 package io.lodestone.repository.notes;
 
-import io.lodestone.repository.DrillProof;
-import io.lodestone.repository.OptionalWrites;
-import io.lodestone.repository.SourceMismatches;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.notes.CheckResults.Drill;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.lodestone.repository.notes;
 
-import io.lodestone.repository.Lineage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 

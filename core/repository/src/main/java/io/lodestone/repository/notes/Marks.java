@@ -3,7 +3,6 @@ package io.lodestone.repository.notes;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Mark;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.HeaderJson;

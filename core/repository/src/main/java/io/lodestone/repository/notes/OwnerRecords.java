@@ -1,10 +1,8 @@
 package io.lodestone.repository.notes;
 
 import com.google.common.base.Splitter;
-import io.lodestone.repository.ConfiguredCluster;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.LineageObjectNames;
 import java.io.IOException;
 import java.util.Comparator;

@@ -3,7 +3,6 @@ package io.lodestone.repository.notes;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
-import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;

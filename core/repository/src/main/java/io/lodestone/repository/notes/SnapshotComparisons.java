@@ -1,6 +1,5 @@
 package io.lodestone.repository.notes;
 
-import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.EntryLog;
 import java.io.IOException;
 import java.util.List;

@@ -1,13 +1,12 @@
 package io.lodestone.repository.notes;
 
-import io.lodestone.repository.RestorePlan;
-import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.point.RestorePlan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -2,8 +2,6 @@ package io.lodestone.repository.objects;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
-import io.lodestone.repository.objects.ballot.BallotStore;
-import io.lodestone.repository.objects.file.FileObjectStore;
 import io.lodestone.settings.FilePaths;
 import java.nio.file.Path;
 import java.time.Instant;

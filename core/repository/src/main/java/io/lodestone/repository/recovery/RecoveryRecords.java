@@ -2,7 +2,6 @@ package io.lodestone.repository.recovery;
 
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.HeaderJson;
@@ -14,6 +13,7 @@ import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

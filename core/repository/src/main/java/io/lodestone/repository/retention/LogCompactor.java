@@ -1,13 +1,9 @@
 package io.lodestone.repository.retention;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.CompactionLevels;
-import io.lodestone.repository.CompactionReport;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
@@ -20,7 +16,9 @@ import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.write.PartUploader;
+import io.lodestone.repository.write.WriterSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * stored first and never deleted, so the change can be made again. Thread-safe.
  */
 @NullMarked
-final class FeatureMarkers {
+public final class FeatureMarkers {
   /** What a format version can add to version 2. */
   enum Feature {
     ENCRYPTION,
@@ -26,7 +26,7 @@ final class FeatureMarkers {
     BALLOTS
   }
 
-  static final String FOLDER = "features/";
+  public static final String FOLDER = "features/";
 
   private final ObjectStore store;
 

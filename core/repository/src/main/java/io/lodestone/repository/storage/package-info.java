@@ -1,6 +1,6 @@
 /**
- * A repository as a whole in its object store. Start at {@link RepositoryStorage}. {@link
- * RepositoryRoot} keeps the format version, and {@link LockRenewal} the object locks.
+ * A repository as a whole in its object store. Start at {@link Repository}. {@link RepositoryRoot}
+ * keeps the format version.
  */
 @NullMarked
 package io.lodestone.repository.storage;

@@ -3,7 +3,7 @@ package io.lodestone.repository.tree;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.tree.TreeLevel;
-import io.lodestone.repository.BackupState;
+import io.lodestone.repository.contents.BackupState;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.notes.SourceHash;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;

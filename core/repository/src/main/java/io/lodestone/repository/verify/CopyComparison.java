@@ -1,6 +1,5 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.CopyRows;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;

@@ -1,7 +1,6 @@
 package io.lodestone.repository.verify;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.VerifyReport.Problem;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.LogIndexNames;
@@ -10,6 +9,7 @@ import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.verify.VerifyReport.Problem;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.ArrayDeque;

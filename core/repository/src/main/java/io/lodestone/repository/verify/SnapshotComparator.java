@@ -1,8 +1,8 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.notes.SnapshotComparison;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;

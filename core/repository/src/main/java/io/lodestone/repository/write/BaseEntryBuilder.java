@@ -1,6 +1,5 @@
 package io.lodestone.repository.write;
 
-import io.lodestone.repository.EntryBuilder;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.BaseHeaderFields.SideCounts;
 import io.lodestone.revisions.RevisionRecord;

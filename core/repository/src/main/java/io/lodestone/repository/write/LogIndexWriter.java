@@ -1,6 +1,5 @@
 package io.lodestone.repository.write;
 
-import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
@@ -8,6 +7,7 @@ import io.lodestone.repository.chain.LogIndexNames;
 import io.lodestone.repository.format.IndexedBlock.Place;
 import io.lodestone.repository.format.SortedIndexWriter;
 import io.lodestone.repository.format.SortedIndexWriter.Block;
+import io.lodestone.repository.notes.OptionalWrites;
 import java.security.SecureRandom;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;

@@ -3,8 +3,6 @@ package io.lodestone.repository.write;
 import com.google.common.base.Suppliers;
 import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.StoreRetry;
-import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.PartMemory;
 import io.lodestone.repository.format.SealedObject;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
-import io.lodestone.repository.Lineage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.notes.BucketRecord;
 import io.lodestone.repository.objects.BucketProtection.State;
 import io.lodestone.repository.objects.BucketReport.Feature;
-import io.lodestone.repository.storage.BucketWatch;
+import io.lodestone.repository.verdict.BucketWatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.lodestone.repository.objects;
 
 import com.google.common.collect.ImmutableList;
-import io.lodestone.repository.objects.ballot.BallotStore;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,7 +1,6 @@
 package io.lodestone.repository.objects;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.repository.objects.ballot.BallotStore;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

@@ -2,8 +2,7 @@ package io.lodestone.repository.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.SeenEntry;
+import io.lodestone.repository.chain.Lineage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.cli.Cli;
 import io.lodestone.e2e.lab.SystemdMachine;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.restore.drill.Rehearsal;
 import io.lodestone.restore.drill.RehearsalCheck;
 import io.lodestone.sandbox.EtcdRelease;

@@ -6,7 +6,7 @@ import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.kubernetes.codec.EncryptionConfiguration;
 import io.lodestone.kubernetes.codec.KubernetesRelease;
 import io.lodestone.kubernetes.codec.StorageCodec;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.contents.BackupContents;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

@@ -3,7 +3,7 @@ package io.lodestone.restore.machine.kubeadm;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.Shortfall;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.contents.BackupContents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -14,6 +13,7 @@ import io.lodestone.repository.objects.SharedS3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.TaggedObject;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.sandbox.S3Product;
 import io.lodestone.sandbox.S3Server;
 import java.io.InputStream;
