@@ -19,13 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The member of this machine with its services and files. {@code LocalHost} and {@code RejoinRun}
- * decide what is done to it, and keep the journals. Every call may be repeated. Confined to one
- * thread.
+ * The member of this machine with its services and files. {@link JournaledSteps} records what is
+ * done to it. Every call may be repeated. Confined to one thread.
  */
 public interface LocalMember extends AutoCloseable {
-  /** Longer than the longest delay of the kubelet before it restarts a container. */
-  Duration START_TIMEOUT = Duration.ofMinutes(6);
 
   /**
    * Finds the member, as it will be once its files are back. Changes nothing. The calls without an

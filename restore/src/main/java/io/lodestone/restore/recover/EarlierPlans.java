@@ -96,7 +96,7 @@ final class EarlierPlans {
     List<Journal> journals = hosts.journals();
     Optional<RecoveryPlan> latest =
         journals.stream()
-            .filter(journal -> !journal.stage().isBefore(Stage.STOPPING))
+            .filter(journal -> journal.reached(Stage.STOPPING))
             .filter(journal -> journal.stage() != Stage.UNDONE)
             .map(Journal::plan)
             .max(RecoveryPlan.IN_ORDER)

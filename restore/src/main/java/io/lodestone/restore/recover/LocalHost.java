@@ -14,6 +14,7 @@ import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.restore.machine.kept.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.member.JournaledSteps;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.LockedMachine;
 import io.lodestone.restore.member.MachineSurvey;
@@ -61,7 +62,7 @@ final class LocalHost implements RecoveryHost {
   private final LocalMember member;
   private final Scheduler time;
   private final StateDirectory state;
-  private Optional<Journal> journal;
+  private Optional<JournaledSteps<Stage, Journal>> steps;
   private Optional<MachineSurvey> surveyed = Optional.empty();
   private Optional<PointData> source = Optional.empty();
 
@@ -71,7 +72,7 @@ final class LocalHost implements RecoveryHost {
     this.time = locked.time();
     this.state = locked.state();
     this.member = locked.member();
-    this.journal = state.journal();
+    this.steps = state.journal().map(stored -> new JournaledSteps<>(locked, stored));
   }
 
   static LocalHost open(Machine machine, Environment environment)
@@ -98,18 +99,18 @@ final class LocalHost implements RecoveryHost {
   public Status status() throws IOException {
     return new Status(
         machine.hostName(),
-        journal,
-        journal.isPresent() ? swap().progress() : Progress.NONE,
-        state.rejoinJournal().isPresent() && journal.filter(Journal::underWay).isEmpty());
+        stored(),
+        stored().isPresent() ? swap().progress() : Progress.NONE,
+        state.rejoinJournal().isPresent() && stored().filter(Journal::underWay).isEmpty());
   }
 
   @Override
   public MachineSurvey survey(SurveyRequest setup) throws IOException, InterruptedException {
-    Optional<Journal> unfinished = journal.filter(Journal::hasStoppedServices);
+    Optional<Journal> unfinished = stored().filter(Journal::hasStoppedServices);
     Optional<Installation> rejoining =
         state.rejoinJournal().filter(RejoinJournal::underWay).map(RejoinJournal::installation);
     Optional<Journal> resumed =
-        journal.filter(last -> setup.resumes().filter(last::standsFor).isPresent());
+        stored().filter(last -> setup.resumes().filter(last::standsFor).isPresent());
     boolean replacedFiles =
         resumed.filter(last -> last.underWay() && state.isReplacingFiles(last.aside())).isPresent();
     MachineSurvey found =
@@ -133,7 +134,7 @@ final class LocalHost implements RecoveryHost {
   private boolean resumes(RecoveryPlan plan, MachineSurvey survey) {
     // The survey has counted data in place that another plan for the same cluster has put there.
     return survey.remaining() != Remaining.EVERYTHING
-        || journal
+        || stored()
             .filter(last -> last.hasReached(plan, Stage.BEGUN))
             .filter(
                 last ->
@@ -168,12 +169,13 @@ final class LocalHost implements RecoveryHost {
 
   /** The directory of a recovery here, also once the journal is that of its undo. */
   private Optional<String> asideOf(RecoveryPlan undone) {
-    return journal.flatMap(
-        last ->
-            last.standsFor(undone)
-                ? Optional.of(last.aside())
-                : last.undoneAside()
-                    .filter(any -> last.plan().undoes().equals(Optional.of(undone))));
+    return stored()
+        .flatMap(
+            last ->
+                last.standsFor(undone)
+                    ? Optional.of(last.aside())
+                    : last.undoneAside()
+                        .filter(any -> last.plan().undoes().equals(Optional.of(undone))));
   }
 
   @Override
@@ -206,7 +208,7 @@ final class LocalHost implements RecoveryHost {
   public long storedRevision() {
     long revision = member.storedRevision(inUse());
     try {
-      return journal.filter(Journal::underWay).isPresent() && swap().isHalfDone()
+      return stored().filter(Journal::underWay).isPresent() && swap().isHalfDone()
           ? Math.max(revision, member.storedRevision(swap().oldPlace()))
           : revision;
     } catch (IOException e) {
@@ -295,11 +297,11 @@ final class LocalHost implements RecoveryHost {
     MachineSurvey survey = surveyed.orElseThrow();
     Installation installation = survey.installation();
     if (!resumes(plan, survey)) {
-      boolean stopped = journal.filter(Journal::hasStoppedServices).isPresent();
+      boolean stopped = stored().filter(Journal::hasStoppedServices).isPresent();
       Optional<String> undoneAside = plan.undoes().flatMap(this::asideOf);
       giveUpEarlierRun();
       RootFiles.deleteIfExists(state.received());
-      write(
+      Journal first =
           new Journal(
               Journal.VERSION,
               plan,
@@ -311,27 +313,28 @@ final class LocalHost implements RecoveryHost {
               Optional.empty(),
               stopped ? Stage.STOPPING : Stage.BEGUN,
               Optional.empty(),
-              time.now()));
+              time.now());
+      state.write(first);
+      steps = Optional.of(new JournaledSteps<>(locked, first));
     } else if (replacesRunning && !journal().replacesRunning()) {
-      write(journal().replacingRunning());
+      steps().save(journal().replacingRunning());
     }
     if (journal().stage() == Stage.STOPPING && hasInstalled()) {
-      swap().confirmInstalled();
-      finishSwap();
+      finishSwap(swap()::confirmInstalled);
     }
     if (needsStop()) {
-      member.prepare(state.enabledUnits(journal().aside()));
+      steps().prepare();
     }
     return lacksSnapshot(plan, survey);
   }
 
   /** Leaves one whole copy of the data in place, so that the next run can be undone. */
   private void giveUpEarlierRun() throws IOException, InterruptedException {
-    if (journal.filter(Journal::underWay).isEmpty()) {
+    if (stored().filter(Journal::underWay).isEmpty()) {
       return;
     }
     if (swap().isHalfDone()) {
-      advance(Stage.UNDOING);
+      steps().record(Stage.UNDOING);
       member.stop(installation());
       swap().revert();
     } else if (swap().progress().isBefore(Progress.SET_ASIDE)) {
@@ -346,9 +349,8 @@ final class LocalHost implements RecoveryHost {
     if (reached(Stage.STARTING)) {
       return warnings;
     }
-    swap()
+    steps()
         .stage(
-            installation().user(),
             staged -> {
               if (installation().hasMember()) {
                 member.write(staged, journal().plan(), journal().member(), source());
@@ -369,14 +371,12 @@ final class LocalHost implements RecoveryHost {
     if (!needsStop()) {
       return;
     }
-    if (member.replacesAllFiles()) {
-      state.recordReplacingFiles(journal().aside());
-    }
+
     if (!reached(Stage.STOPPING)) {
-      advance(Stage.STOPPING);
+      steps().record(Stage.STOPPING);
     }
     state.deleteRejoinJournal();
-    member.stop(installation());
+    steps().stop();
   }
 
   @Override
@@ -384,21 +384,21 @@ final class LocalHost implements RecoveryHost {
     if (!needsStop()) {
       return;
     }
-    Path saved = state.replacedFiles(journal().aside());
     if (journal().undoneAside().isPresent()) {
       FileRestore.undo(machine, state.replacedFiles(journal().undoneAside().get()));
     }
-    member.putFilesBack(saved);
-    if (reached(Stage.STARTING)) {
-      return;
-    }
-    swap().install();
-    finishSwap();
+    steps().putFilesBack();
+    finishSwap(swap()::install);
   }
 
-  private void finishSwap() throws IOException {
-    Platforms.of(installation()).completeData(inUse().data(), journal().member());
-    advance(Stage.STARTING);
+  private void finishSwap(JournaledSteps.Work install) throws IOException, InterruptedException {
+    steps()
+        .complete(
+            Stage.STARTING,
+            () -> {
+              install.run();
+              Platforms.of(installation()).completeData(inUse().data(), journal().member());
+            });
   }
 
   @Override
@@ -415,9 +415,10 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public HashProof prove() throws IOException, InterruptedException {
-    if (!reached(Stage.PROVED)) {
-      write(journal().proved(member.prove(journal().plan(), source()), time.now()));
-    }
+    steps()
+        .complete(
+            Stage.PROVED,
+            () -> steps().amend(journal().withProof(member.prove(journal().plan(), source()))));
     return journal().proof().orElseThrow();
   }
 
@@ -428,16 +429,10 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public List<Remark> startDependents(Duration timeout) throws IOException, InterruptedException {
-    if (reached(Stage.DONE)) {
-      return List.of();
-    }
-    List<Path> changedFiles =
-        Stream.concat(Stream.of(journal().aside()), journal().undoneAside().stream())
-            .map(state::replacedFiles)
-            .toList();
     List<Remark> remarks = new ArrayList<>();
-    member.enableUnits(state.enabledUnits(journal().aside())).forEach(remarks::add);
-    remarks.addAll(member.startDependents(changedFiles, DeletedNodes.NONE, timeout));
+    if (!reached(Stage.DONE)) {
+      steps().startDependents(journal().undoneAside(), DeletedNodes.NONE, timeout, remarks::add);
+    }
     return remarks;
   }
 
@@ -475,15 +470,16 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
-  public Journal finish() throws IOException {
-    if (!reached(Stage.DONE)) {
-      RootFiles.deleteIfExists(state.received());
-      if (journal().plan().undoes().isPresent()) {
-        RootFiles.deleteIfExists(state.exported());
-      }
-      advance(Stage.DONE);
-    }
+  public Journal finish() throws IOException, InterruptedException {
+    steps().complete(Stage.DONE, this::deleteSnapshots);
     return journal();
+  }
+
+  private void deleteSnapshots() throws IOException {
+    RootFiles.deleteIfExists(state.received());
+    if (journal().plan().undoes().isPresent()) {
+      RootFiles.deleteIfExists(state.exported());
+    }
   }
 
   @Override
@@ -491,30 +487,24 @@ final class LocalHost implements RecoveryHost {
     if (!reached(Stage.STOPPING)) {
       swap().revert();
       RootFiles.deleteIfExists(state.received());
-      advance(Stage.UNDONE);
+      steps().record(Stage.UNDONE);
     } else if (!reached(Stage.UNDOING)) {
-      advance(Stage.UNDOING);
+      steps().record(Stage.UNDOING);
     }
-    if (reached(Stage.UNDONE)) {
-      return;
+    if (!reached(Stage.UNDONE)) {
+      steps().revert();
     }
-    member.disableUnits(installation(), state.enabledUnits(journal().aside()));
-    Path saved = state.replacedFiles(journal().aside());
-    // A member that still has its old data and files may run again, and be needed for a quorum.
-    if (swap().isHalfDone() || swap().progress() == Progress.INSTALLED || Files.exists(saved)) {
-      member.stop(installation());
-    }
-    swap().revert();
-    FileRestore.undo(machine, saved);
   }
 
   @Override
   public Journal finishUndo() throws IOException, InterruptedException {
-    if (!reached(Stage.UNDONE)) {
-      member.startAsBefore(installation());
-      RootFiles.deleteIfExists(state.received());
-      advance(Stage.UNDONE);
-    }
+    steps()
+        .complete(
+            Stage.UNDONE,
+            () -> {
+              member.startAsBefore(installation());
+              RootFiles.deleteIfExists(state.received());
+            });
     return journal();
   }
 
@@ -527,12 +517,21 @@ final class LocalHost implements RecoveryHost {
     locked.cancelRejoin(state.rejoinJournal().orElseThrow().installation());
   }
 
+  private JournaledSteps<Stage, Journal> steps() {
+    return steps.orElseThrow();
+  }
+
+  /** The journal of the last recovery, which is this one after {@link #begin}. */
+  private Optional<Journal> stored() {
+    return steps.map(JournaledSteps::journal);
+  }
+
   private Journal journal() {
-    return journal.orElseThrow();
+    return steps().journal();
   }
 
   private DataReplacement swap() {
-    return journal().swapOn(machine);
+    return steps().swap();
   }
 
   private Installation installation() {
@@ -540,16 +539,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   private boolean reached(Stage stage) {
-    return !journal().stage().isBefore(stage);
-  }
-
-  private void advance(Stage stage) throws IOException {
-    write(journal().at(stage, time.now()));
-  }
-
-  private void write(Journal next) throws IOException {
-    state.write(next);
-    journal = Optional.of(next);
+    return journal().reached(stage);
   }
 
   @Override

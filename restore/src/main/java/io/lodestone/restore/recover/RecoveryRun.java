@@ -1,6 +1,5 @@
 package io.lodestone.restore.recover;
 
-import com.google.common.collect.Comparators;
 import io.lodestone.api.Harm;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
@@ -8,7 +7,6 @@ import io.lodestone.api.Shortfall;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.notes.OptionalWrites;
-import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.PointData;
 import io.lodestone.restore.plan.MachinePlan;
 import io.lodestone.restore.plan.Origin;
@@ -272,9 +270,9 @@ final class RecoveryRun {
     List<RecoveryHosts.Host> started =
         having(overview, host -> host.remaining() != Remaining.NOTHING);
     started.forEach(host -> listener.step(Step.FINISH, host.name()));
-    Duration timeout = Comparators.min(quorumTimeout, LocalMember.START_TIMEOUT);
+
     hosts
-        .inParallel(started, host -> host.steps().startDependents(timeout))
+        .inParallel(started, host -> host.steps().startDependents(quorumTimeout))
         .values()
         .forEach(
             remarks -> remarks.forEach(one -> one.reportTo(listener::warning, shortfalls::add)));

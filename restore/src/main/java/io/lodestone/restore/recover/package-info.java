@@ -10,9 +10,9 @@
  * {@code RecoveryHost}: a {@code LocalHost}, or another machine through {@code RemoteCalls}. {@code
  * RecoveryPlanner} takes one of the {@code EarlierPlans} or makes a new one, and {@code
  * UndoPlanner} does so for an undo. {@code RecoveryRun} leads all hosts through each step, and
- * repeats the {@code OldClusterCheck} before those that do harm. {@code LocalHost} writes the
- * {@code Journal}, {@code DataReplacement} swaps the data, and {@code LocalMember} is all that
- * touches etcd and its services.
+ * repeats the {@code OldClusterCheck} before those that do harm. {@code LocalHost} does the steps
+ * through {@code JournaledSteps}, {@code DataReplacement} swaps the data, and {@code LocalMember}
+ * is all that touches etcd and its services.
  *
  * <p>The packages {@code rejoin} and {@code repair} have two other jobs. All three use {@code
  * plan}, {@code member}, {@code peers}, {@code state} and {@code swap}.

@@ -16,6 +16,7 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.kept.MachinePreparation;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
+import io.lodestone.restore.member.JournaledSteps;
 import io.lodestone.restore.member.LocalMember;
 import io.lodestone.restore.member.LockedMachine;
 import io.lodestone.restore.member.MachineSurvey;
@@ -331,20 +332,14 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
     Preconditions.checkArgument(plan.equals(plan()), "this is not the rejoin's current plan");
     List<String> others = plan.voters();
     RejoinJournal planned = prepared.orElseThrow().journal();
-    RejoinJournal journal = planned;
+    JournaledSteps<Stage, RejoinJournal> steps = new JournaledSteps<>(locked, planned);
     shortfalls.clear();
     shortfalls.addAll(prepared.orElseThrow().foreseen());
     prepared = Optional.empty();
     if (planned.underWay()) {
-      try (Membership cluster =
-          member.membership(ClusterId.parse(planned.clusterId()), others, request.timeout())) {
-        journal =
-            new RejoinRun(locked, planned, listener, shortfalls::add)
-                .run(
-                    cluster,
-                    () -> requireOthersVoting(planned, others),
-                    request.deletedNodes(),
-                    request.timeout());
+      try (Membership cluster = member.membership(ClusterId.parse(planned.clusterId()), others, request.timeout())) {
+        new RejoinRun(locked, steps, cluster, () -> requireOthersVoting(planned, others), listener)
+            .run(request.deletedNodes(), request.timeout(), shortfalls::add);
       }
     }
     try {
@@ -364,6 +359,7 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
       }
     }
     shortfalls.forEach(listener::fellShort);
+    RejoinJournal journal = steps.journal();
     return new Result(
         journal.newId().orElseThrow(),
         journal.hashKv().orElseThrow(),

@@ -2,7 +2,6 @@ package io.lodestone.restore.state;
 
 import io.lodestone.api.Internal;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.plan.HashProof;
 import io.lodestone.restore.plan.RecoveryPlan;
 import io.lodestone.restore.swap.DataReplacement;
@@ -17,10 +16,8 @@ import java.util.stream.Stream;
  * DataReplacement}. Immutable.
  *
  * @param member the name of this machine's member in the plan
- * @param aside the name of the directory, inside the data directory, that has new and old data
  * @param replacesRunning whether a person has agreed to stop a cluster that has a quorum
  * @param undoneAside in an undo, the {@code aside} of the recovery that it takes back
- * @param swapInVersion1 how far the swap had come, if the journal began in version 1
  * @param proof present from {@link Stage#PROVED} on
  */
 @Internal
@@ -35,7 +32,8 @@ public record Journal(
     Optional<Progress> swapInVersion1,
     Stage stage,
     Optional<HashProof> proof,
-    Instant changedAt) {
+    Instant changedAt)
+    implements StepJournal<Journal.Stage, Journal> {
   public static final int VERSION = 2;
 
   /** What is done for certain, in order. */
@@ -50,23 +48,20 @@ public record Journal(
     DONE,
     /** An undo may have stopped services, and moved data back. */
     UNDOING,
-    UNDONE;
-
-    public boolean isBefore(Stage other) {
-      return compareTo(other) < 0;
-    }
+    UNDONE
   }
 
   public Journal {
     Stream.of(plan, installation, member, aside, stage, changedAt).forEach(Objects::requireNonNull);
   }
 
+  @Override
   public Journal at(Stage next, Instant now) {
     return with(replacesRunning, next, proof, now);
   }
 
-  public Journal proved(HashProof found, Instant now) {
-    return with(replacesRunning, Stage.PROVED, Optional.of(found), now);
+  public Journal withProof(HashProof found) {
+    return with(replacesRunning, stage, Optional.of(found), changedAt);
   }
 
   public Journal replacingRunning() {
@@ -88,10 +83,6 @@ public record Journal(
         now);
   }
 
-  public DataReplacement swapOn(Machine machine) {
-    return DataReplacement.of(machine, installation, aside, swapInVersion1);
-  }
-
   /** Whether its member may have run on the new data, as far as the journal still shows. */
   public boolean mayHaveServed() {
     return proof.isPresent() || hasStoppedServices();
@@ -102,17 +93,16 @@ public record Journal(
   }
 
   public boolean hasStoppedServices() {
-    return underWay() && !stage.isBefore(Stage.STOPPING);
+    return underWay() && reached(Stage.STOPPING);
   }
 
   /** Whether this run is one of that plan, or has changed the machine just as that would. */
   public boolean standsFor(RecoveryPlan other) {
-    return plan.equals(other)
-        || (!stage.isBefore(Stage.STOPPING) && plan.startsSameClusterAs(other));
+    return plan.equals(other) || (reached(Stage.STOPPING) && plan.startsSameClusterAs(other));
   }
 
   /** Whether it has come so far with this plan, and has not turned back. */
   public boolean hasReached(RecoveryPlan other, Stage wanted) {
-    return plan.equals(other) && !stage.isBefore(wanted) && stage.isBefore(Stage.UNDOING);
+    return plan.equals(other) && reached(wanted) && !reached(Stage.UNDOING);
   }
 }

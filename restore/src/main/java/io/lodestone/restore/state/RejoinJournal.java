@@ -1,7 +1,6 @@
 package io.lodestone.restore.state;
 
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.swap.DataReplacement;
 import java.time.Instant;
 import java.util.List;
@@ -15,8 +14,6 @@ import java.util.stream.Stream;
  * @param voters the client URLs of the other voters
  * @param oldId the member that is removed; empty if the cluster no longer listed it
  * @param newId present from {@link Stage#ADDED} on
- * @param aside the name of the directory, inside the data directory, that has the old data
- * @param swapInVersion1 how far the swap had come, if the journal began in version 1
  * @param hashKv present at {@link Stage#DONE}, unless a repair did the rejoin
  */
 public record RejoinJournal(
@@ -30,7 +27,8 @@ public record RejoinJournal(
     Optional<DataReplacement.Progress> swapInVersion1,
     Stage stage,
     Optional<Long> hashKv,
-    Instant changedAt) {
+    Instant changedAt)
+    implements StepJournal<RejoinJournal.Stage, RejoinJournal> {
   public static final int VERSION = 2;
 
   /** What is done for certain, in order. */
@@ -53,19 +51,12 @@ public record RejoinJournal(
     return stage != Stage.DONE;
   }
 
-  public boolean reached(Stage other) {
-    return stage.compareTo(other) >= 0;
-  }
-
   /** Whether the member still has its old data. */
   public boolean canBeCancelled() {
     return stage == Stage.BEGUN;
   }
 
-  public DataReplacement swapOn(Machine machine) {
-    return DataReplacement.of(machine, installation, aside, swapInVersion1);
-  }
-
+  @Override
   public RejoinJournal at(Stage next, Instant now) {
     return with(newId, next, hashKv, now);
   }

@@ -197,12 +197,9 @@ public final class StateDirectory implements AutoCloseable {
   }
 
   /** When this returns, the journal is on disk. */
-  public void write(Journal journal) throws IOException {
-    RootFiles.replace(path.resolve(JOURNAL), JSON.writeValueAsString(journal));
-  }
-
-  public void write(RejoinJournal journal) throws IOException {
-    RootFiles.replace(path.resolve(REJOIN), JSON.writeValueAsString(journal));
+  public void write(StepJournal<?, ?> journal) throws IOException {
+    String name = journal instanceof RejoinJournal ? REJOIN : JOURNAL;
+    RootFiles.replace(path.resolve(name), JSON.writeValueAsString(journal));
   }
 
   @Override
