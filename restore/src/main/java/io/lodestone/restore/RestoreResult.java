@@ -20,10 +20,6 @@ public record RestoreResult(
     long leftOutRevisions,
     Optional<ClusterId> clusterId,
     boolean lacksV2Keys) {
-  /** A result without a cluster id. */
-  public RestoreResult(TransferReport transfer, long bumpRevisions, long leftOutRevisions) {
-    this(transfer, bumpRevisions, leftOutRevisions, Optional.empty(), false);
-  }
 
   /** Returns the revision at which the new cluster starts. */
   public long revision() {

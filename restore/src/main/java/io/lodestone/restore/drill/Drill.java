@@ -92,10 +92,6 @@ public final class Drill {
   }
 
   /** Also starts this etcd program on the result. Fails with a hint if it is none. */
-  public void useEtcd(Path program) throws IOException, InterruptedException {
-    useEtcd(program, RestoredEtcdCheck.NONE);
-  }
-
   void useEtcd(Path program, RestoredEtcdCheck further) throws IOException, InterruptedException {
     witness = Optional.of(new EtcdWitness(program, further));
   }
@@ -120,7 +116,7 @@ public final class Drill {
           new StreamTransfer(progress)
               .run(
                   witness.map(etcd -> etcd.addLogin(stream)).orElse(stream),
-                  told.countingInto(new TeeSink(first, second)));
+                  new TeeSink(told, first, second));
     }
     Path database = member.resolve("member").resolve("snap").resolve("db");
     databaseBytes = bytesAfterCompaction(database, transfer.compactRevision());
@@ -233,10 +229,12 @@ public final class Drill {
     return found;
   }
 
-  /** Gives every item to two sinks, which the caller closes. */
-  private record TeeSink(RevisionSink first, RevisionSink second) implements RevisionSink {
+  /** Gives every item to a summary and to two sinks, which the caller closes. */
+  private record TeeSink(NonKeyStateSummary summary, RevisionSink first, RevisionSink second)
+      implements RevisionSink {
     @Override
     public void accept(StreamItem item) throws IOException, InterruptedException {
+      summary.accept(item);
       first.accept(item);
       second.accept(item);
     }
@@ -282,25 +280,6 @@ public final class Drill {
         roles.clear();
         auth = Optional.empty();
       }
-    }
-
-    /** A sink that adds each item to this summary and passes it on to {@code sink}. */
-    RevisionSink countingInto(RevisionSink sink) {
-      return new RevisionSink() {
-        @Override
-        public void accept(StreamItem item) throws IOException, InterruptedException {
-          NonKeyStateSummary.this.accept(item);
-          sink.accept(item);
-        }
-
-        @Override
-        public long commit() throws IOException, InterruptedException {
-          return sink.commit();
-        }
-
-        @Override
-        public void close() {}
-      };
     }
 
     boolean isEqualTo(NonKeyStateSummary other) {

@@ -42,30 +42,6 @@ public record DrillReport(
     violations = List.copyOf(violations);
   }
 
-  /** A report of a drill that has not read the source's keys. */
-  public DrillReport(
-      TransferReport transfer,
-      HashKv hash,
-      HashKv memberHash,
-      List<ByteString> differing,
-      boolean sideStateEqual,
-      Optional<CapturedHash> captured,
-      Optional<SourceAnswer> source,
-      List<String> violations,
-      Optional<String> etcdVersion) {
-    this(
-        transfer,
-        hash,
-        memberHash,
-        differing,
-        sideStateEqual,
-        captured,
-        source,
-        violations,
-        etcdVersion,
-        false);
-  }
-
   DrillReport withViolations(List<String> more) {
     return new DrillReport(
         transfer,

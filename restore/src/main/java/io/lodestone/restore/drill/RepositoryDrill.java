@@ -78,10 +78,6 @@ public final class RepositoryDrill {
       voters = List.copyOf(voters);
     }
 
-    public Outcome(DrillReport report, long bytes, List<MemberSpec> voters) {
-      this(report, bytes, voters, 0);
-    }
-
     /** Names the quota that a restored cluster needs, if etcd's default is too small. */
     public Optional<String> quotaAdvice() {
       return BackendQuota.ASSUMED

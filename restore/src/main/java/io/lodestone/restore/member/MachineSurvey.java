@@ -24,31 +24,22 @@ public record MachineSurvey(
     MachinePreparation preparation,
     boolean lacksLogin,
     boolean lacksSnapshot) {
-  public MachineSurvey(
-      Installation installation,
-      FileRestore.Changes files,
-      Remaining remaining,
-      boolean needsValues,
-      List<String> warnings,
-      MachinePreparation preparation) {
-    this(installation, files, remaining, needsValues, warnings, preparation, false, false);
-  }
 
+  /** What the member's own search finds, before a run adds what its journal and the machine say. */
   public MachineSurvey(
       Installation installation,
       FileRestore.Changes files,
-      Remaining remaining,
       boolean needsValues,
       List<String> warnings) {
-    this(installation, files, remaining, needsValues, warnings, MachinePreparation.NONE);
-  }
-
-  public MachineSurvey(Installation installation, FileRestore.Changes files) {
-    this(installation, files, Remaining.EVERYTHING, false, List.of());
-  }
-
-  public MachineSurvey(Installation installation, List<String> missingFiles) {
-    this(installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
+    this(
+        installation,
+        files,
+        Remaining.EVERYTHING,
+        needsValues,
+        warnings,
+        MachinePreparation.NONE,
+        false,
+        false);
   }
 
   public List<String> missingFiles() {

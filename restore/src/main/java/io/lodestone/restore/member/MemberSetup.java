@@ -28,7 +28,6 @@ import io.lodestone.restore.machine.os.ListenAddresses;
 import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.machine.units.SystemdService;
 import io.lodestone.restore.peers.MemberProbe;
-import io.lodestone.restore.plan.Remaining;
 import io.lodestone.restore.root.RootFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -281,7 +280,7 @@ record MemberSetup(
   }
 
   MachineSurvey survey() {
-    return new MachineSurvey(installation, changes, Remaining.EVERYTHING, needsValues, warnings);
+    return new MachineSurvey(installation, changes, needsValues, warnings);
   }
 
   MemberProbe probe() {

@@ -27,17 +27,6 @@ public record SurveyRequest(
     Optional<RecoveryPlan> resumes,
     Optional<RecoveryPlan> undoes,
     List<String> clusterUrls) {
-  public SurveyRequest(
-      Optional<String> installation,
-      List<KeptFile> files,
-      MemberLogin login,
-      boolean replacesFiles,
-      HostMap map,
-      Optional<Keys> keys,
-      Optional<RecoveryPlan> resumes,
-      Optional<RecoveryPlan> undoes) {
-    this(installation, files, login, replacesFiles, map, keys, resumes, undoes, List.of());
-  }
 
   public SurveyRequest(
       Optional<String> installation,
@@ -53,7 +42,8 @@ public record SurveyRequest(
         map,
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   public SurveyRequest(Optional<String> installation, List<KeptFile> files, MemberLogin login) {

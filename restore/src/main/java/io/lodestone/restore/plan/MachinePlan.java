@@ -6,7 +6,6 @@ import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.kept.MachinePreparation;
 import io.lodestone.restore.machine.units.AgentUnit;
-import java.util.List;
 
 /**
  * What a recovery or a rejoin will do on one machine. Immutable.
@@ -21,24 +20,6 @@ public record MachinePlan(
     FileRestore.Changes files,
     Remaining remaining,
     MachinePreparation preparation) {
-  public MachinePlan(
-      String name,
-      String member,
-      Installation installation,
-      FileRestore.Changes files,
-      Remaining remaining) {
-    this(name, member, installation, files, remaining, MachinePreparation.NONE);
-  }
-
-  public MachinePlan(
-      String name, String member, Installation installation, FileRestore.Changes files) {
-    this(name, member, installation, files, Remaining.EVERYTHING);
-  }
-
-  public MachinePlan(
-      String name, String member, Installation installation, List<String> missingFiles) {
-    this(name, member, installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
-  }
 
   public Target target() {
     return machine(name);
@@ -56,10 +37,5 @@ public record MachinePlan(
   /** Returns whether automatic repair is installed again. */
   public boolean restoresRepair() {
     return files.missing().stream().anyMatch(KeptRepair::isUnit);
-  }
-
-  /** Returns the kept files that the machine lacks. */
-  public List<String> missingFiles() {
-    return files.missing();
   }
 }

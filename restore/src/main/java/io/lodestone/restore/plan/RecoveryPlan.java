@@ -63,21 +63,12 @@ public record RecoveryPlan(
         Optional.empty());
   }
 
-  /** A plan whose members start at the Raft index of etcd's own restore. */
-  public RecoveryPlan(
-      Instant madeAt,
-      String askedAs,
-      Point point,
-      long newRevision,
-      List<MemberSpec> members,
-      Optional<Boolean> dropLeasedKeys) {
-    this(madeAt, askedAs, point, newRevision, members, dropLeasedKeys, Optional.empty());
-  }
-
-  /** A plan that keeps leased keys. */
+  /**
+   * A plan that keeps leased keys, and whose members start at the Raft index of etcd's own restore.
+   */
   public RecoveryPlan(
       Instant madeAt, String askedAs, Point point, long newRevision, List<MemberSpec> members) {
-    this(madeAt, askedAs, point, newRevision, members, Optional.empty());
+    this(madeAt, askedAs, point, newRevision, members, Optional.empty(), Optional.empty());
   }
 
   public boolean dropsLeasedKeys() {

@@ -203,7 +203,9 @@ public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boo
   private LodestoneException refusal(PeerStatus newest, long backedUp) {
     String message =
         "the cluster still has a quorum: "
-            + new RecoveryHost.Quorum(newest.endpoint(), newest.revision()).describe();
+            + newest.endpoint()
+            + " has a leader"
+            + (newest.revision() == 0 ? "" : ", at revision " + newest.revision());
     if (newest.revision() > 0
         && highestRevision() < backedUp
         && running.stream().allMatch(status -> status.revision() > 0)) {

@@ -275,11 +275,6 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
     return ControlPlaneAdvice.find(overview, options);
   }
 
-  /** Returns the machines on which no backup agent runs. */
-  public List<String> hostsWithoutAgent() throws IOException, InterruptedException {
-    return context.hostsWithoutAgent();
-  }
-
   /**
    * Opens a rejoin of this machine's member, to run instead of the recovery. The source supplies
    * only kept files, a deleted Node and the addresses of members, and may be unreachable. The
@@ -422,11 +417,6 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
     return outcome.orElseThrow(() -> new IllegalStateException("no run has ended yet"));
   }
 
-  /** Returns the recovery that {@link #undo} will take back: the last one of these machines. */
-  public RecoveryPlan planToUndo() throws IOException, InterruptedException {
-    return planUndo().undone();
-  }
-
   /** Returns what {@link #undo} will do. Stops and moves nothing. */
   public UndoOverview planUndo() throws IOException, InterruptedException {
     return undo.plan();
@@ -454,19 +444,15 @@ public final class Recovery implements Operation<RecoveryOverview, Recovery.Resu
   }
 
   /**
-   * Starts the member again that an {@linkplain #hasInterruptedRejoin interrupted rejoin} stopped.
+   * Returns the operation that starts the member again that an {@linkplain #hasInterruptedRejoin
+   * interrupted rejoin} stopped.
    */
-  public void cancelRejoin() throws IOException, InterruptedException {
-    Preconditions.checkState(hasInterruptedRejoin(), "no rejoin can be cancelled");
-    context.hosts().local().orElseThrow().cancelRejoin();
-  }
-
-  /** Returns {@link #cancelRejoin} as an operation. */
   public Operation<Plan, Boolean> cancellingRejoin() {
     return Operation.atomic(
         MachinePlan.machine(options.machine.hostName()),
         () -> {
-          cancelRejoin();
+          Preconditions.checkState(hasInterruptedRejoin(), "no rejoin can be cancelled");
+          context.hosts().local().orElseThrow().cancelRejoin();
           return true;
         });
   }

@@ -54,16 +54,6 @@ final class RecoveryContext implements AutoCloseable {
     return planner.get();
   }
 
-  List<String> hostsWithoutAgent() throws IOException, InterruptedException {
-    List<String> names = new ArrayList<>();
-    for (RecoveryHosts.Host host : hosts().all()) {
-      if (!host.steps().runsAgent()) {
-        names.add(host.name());
-      }
-    }
-    return names;
-  }
-
   /** Adds what the backup knows to a rejoin, which otherwise needs no source. */
   Rejoin openRejoin(List<String> clientUrls) throws IOException, InterruptedException {
     Preconditions.checkState(

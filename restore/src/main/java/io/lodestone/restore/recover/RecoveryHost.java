@@ -40,18 +40,7 @@ public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
       String hostName,
       Optional<Journal> journal,
       DataReplacement.Progress swap,
-      boolean hasRejoined) {
-    public Status(String hostName, Optional<Journal> journal) {
-      this(hostName, journal, DataReplacement.Progress.NONE, false);
-    }
-  }
-
-  /** A member that knows a leader. Its revision is 0 if unknown. */
-  record Quorum(String endpoint, long revision) {
-    String describe() {
-      return endpoint + " has a leader" + (revision == 0 ? "" : ", at revision " + revision);
-    }
-  }
+      boolean hasRejoined) {}
 
   /** Waits until no other recovery works on the machine. This is the first call. */
   Status status() throws IOException, InterruptedException;

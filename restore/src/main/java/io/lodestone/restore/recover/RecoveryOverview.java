@@ -30,16 +30,6 @@ public record RecoveryOverview(
     elsewhere = List.copyOf(elsewhere);
   }
 
-  /** A plan without harms. */
-  public RecoveryOverview(
-      RecoveryPlan plan,
-      Origin origin,
-      List<MachinePlan> hosts,
-      List<String> elsewhere,
-      Optional<String> fileForOthers) {
-    this(plan, origin, hosts, elsewhere, fileForOthers, List.of());
-  }
-
   RecoveryOverview withHarms(List<Harm> found) {
     return new RecoveryOverview(plan, origin, hosts, elsewhere, fileForOthers, found);
   }

@@ -456,7 +456,12 @@ public final class RecoveryPlanner {
                   survey.preparation()));
         });
     return new RecoveryOverview(
-        plan, origin, shown, elsewhere, source.fileForOthers().filter(any -> !elsewhere.isEmpty()));
+        plan,
+        origin,
+        shown,
+        elsewhere,
+        source.fileForOthers().filter(any -> !elsewhere.isEmpty()),
+        List.of());
   }
 
   /**

@@ -50,8 +50,7 @@ record Surveyor(
   /** Finds the members only to ask them, with the files of that time. */
   Map<Host, MachineSurvey> find(Instant at) throws IOException, InterruptedException {
     List<String> urls = clusterUrls(Optional.empty(), undoes);
-    return withMembers(
-        survey(host -> setup(host, at, Optional.empty(), Optional.empty()).forCluster(urls)));
+    return withMembers(survey(host -> setup(host, at, Optional.empty(), Optional.empty(), urls)));
   }
 
   /**
@@ -123,8 +122,7 @@ record Surveyor(
       throws IOException, InterruptedException {
     Instant at = undoes.map(RecoveryPlan::madeAt).orElse(point.stateAt());
     List<String> urls = clusterUrls(Optional.of(point), resumes.or(() -> undoes));
-    return survey(
-        host -> setup(host, at, Optional.of(keys(host, at, values)), resumes).forCluster(urls));
+    return survey(host -> setup(host, at, Optional.of(keys(host, at, values)), resumes, urls));
   }
 
   private List<String> clusterUrls(Optional<RecoveryPlan.Point> point, Optional<RecoveryPlan> begun)
@@ -152,7 +150,11 @@ record Surveyor(
   }
 
   private SurveyRequest setup(
-      Host host, Instant at, Optional<SurveyRequest.Keys> keys, Optional<RecoveryPlan> resumes)
+      Host host,
+      Instant at,
+      Optional<SurveyRequest.Keys> keys,
+      Optional<RecoveryPlan> resumes,
+      List<String> urls)
       throws IOException {
     SurveyRequest chosen =
         undoes.isPresent() ? options.setup() : options.setupOf(host.name(), source, at);
@@ -164,7 +166,8 @@ record Surveyor(
         map(),
         keys,
         resumes,
-        undoes);
+        undoes,
+        urls);
   }
 
   private Map<Host, MachineSurvey> survey(RecoveryHosts.Call<SurveyRequest> setupOf)

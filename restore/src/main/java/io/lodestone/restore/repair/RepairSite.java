@@ -44,10 +44,6 @@ final class RepairSite {
   /** Whether a start script may erase the data directory, and takes any file in it for data. */
   private final boolean scripted;
 
-  RepairSite(Machine machine, Installation installation, Scheduler time) {
-    this(machine, installation, time, false);
-  }
-
   RepairSite(Machine machine, Installation installation, Scheduler time, boolean scripted) {
     this.scripted = scripted;
     this.machine = machine;

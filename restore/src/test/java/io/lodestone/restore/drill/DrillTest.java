@@ -87,7 +87,7 @@ final class DrillTest {
   @Test
   void refusesProgramThatIsNotEtcd() {
     for (Path program : List.of(Path.of("/bin/true"), folder, folder.resolve("missing"))) {
-      assertThatThrownBy(() -> drill().useEtcd(program))
+      assertThatThrownBy(() -> drill().useEtcd(program, RestoredEtcdCheck.NONE))
           .isInstanceOf(InvalidConfigException.class)
           .hasMessageContaining(program.toString());
     }
@@ -165,7 +165,7 @@ final class DrillTest {
 
   private Drill drillWith(Path etcd) throws Exception {
     Drill drill = drill();
-    drill.useEtcd(etcd);
+    drill.useEtcd(etcd, RestoredEtcdCheck.NONE);
     return drill;
   }
 

@@ -144,7 +144,7 @@ final class InstalledMemberTest extends MemberContract {
         .hasMessageContaining("an interrupted rejoin has stopped this machine's member");
 
     try (Recovery recovery = onFirst()) {
-      recovery.cancelRejoin();
+      recovery.cancellingRejoin().run(Consent.NONE);
     }
 
     awaitQuorum();

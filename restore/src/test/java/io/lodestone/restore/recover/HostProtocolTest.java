@@ -42,7 +42,8 @@ final class HostProtocolTest {
             HostMap.NONE,
             Optional.of(keys),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
     String call =
         "lodestone-recover/1 {\"method\": \"survey\", \"arguments\": [%s]}"
             .formatted(JsonMappers.withOptionalsAndTimes().build().writeValueAsString(setup));

@@ -216,12 +216,13 @@ public abstract class MemberContract {
     eventually(() -> assertThat(member.storedRevision(data(0))).isEqualTo(2));
     Path file = machines.get(0).resolve("/export.db");
     MemberExport export = member.export(data(0), file);
-    assertThat(export.members()).hasSize(3);
+    assertThat(export.recorded().namedVoters()).hasSize(3);
     RecoveryPlan.Point point =
         new RecoveryPlan.Point(
             "", Optional.empty(), export.revision(), Instant.EPOCH, 0, Instant.EPOCH);
     RecoveryPlan plan =
-        new RecoveryPlan(Instant.EPOCH, "", point, START, export.members().subList(0, 1));
+        new RecoveryPlan(
+            Instant.EPOCH, "", point, START, export.recorded().namedVoters().subList(0, 1));
     PointData source = PointData.inFile(file, point);
     swap(0)
         .stage(

@@ -861,7 +861,7 @@ final class RecoveryTest {
     write("/etc/own", "new");
 
     try (Recovery recovery = fromBackup()) {
-      assertThat(recovery.plan().hosts().get(0).missingFiles())
+      assertThat(recovery.plan().hosts().get(0).files().missing())
           .containsExactly(SETTINGS, "/etc/token");
       assertThat(machine.resolve(SETTINGS)).doesNotExist();
       recovery.run();
@@ -1140,7 +1140,7 @@ final class RecoveryTest {
     write("/etc/lodestone/secret", "rotated");
     systemctl("stop");
     try (Recovery copy = fromBackup().withoutAgents()) {
-      assertThat(copy.plan().hosts().get(0).missingFiles()).isEmpty();
+      assertThat(copy.plan().hosts().get(0).files().missing()).isEmpty();
     }
 
     List<String> warnings = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Remark;
 import io.lodestone.restore.machine.kept.MachinePreparation;
@@ -57,7 +58,11 @@ public final class SimulatedMember implements LocalMember, Peers, PeerSearch.Por
   @Override
   public MachineSurvey find(
       SurveyRequest setup, Optional<Installation> recorded, Optional<Path> undoneFiles) {
-    return new MachineSurvey(machine.installation(), List.<String>of());
+    return new MachineSurvey(
+        machine.installation(),
+        new FileRestore.Changes(List.of(), List.of(), List.of()),
+        false,
+        List.of());
   }
 
   @Override

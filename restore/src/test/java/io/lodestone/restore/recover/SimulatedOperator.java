@@ -167,7 +167,7 @@ public final class SimulatedOperator {
         new Choice(Optional.empty(), false, false),
         recovery -> {
           if (recovery.hasInterruptedRejoin()) {
-            recovery.cancelRejoin();
+            recovery.cancellingRejoin().run(Consent.NONE);
             return;
           }
           int disturbances = world.disturbances;

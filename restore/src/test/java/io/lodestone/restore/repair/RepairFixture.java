@@ -137,7 +137,8 @@ public abstract class RepairFixture {
 
   RepairSite site() throws IOException {
     SimulatedProcess process = simulation.newProcess("test");
-    RepairSite site = new RepairSite(machine.seenBy(process), machine.installation(), process);
+    RepairSite site =
+        new RepairSite(machine.seenBy(process), machine.installation(), process, false);
     site.load();
     return site;
   }

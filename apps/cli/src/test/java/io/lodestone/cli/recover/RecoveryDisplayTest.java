@@ -37,6 +37,7 @@ final class RecoveryDisplayTest {
 
   private static RecoveryOverview overview(Origin origin) {
     RecoveryPlan plan = new RecoveryPlan(Instant.EPOCH, "", POINT, 2_000_000_000, List.of());
-    return new RecoveryOverview(plan, origin, List.of(), List.of("m2", "m3"), Optional.empty());
+    return new RecoveryOverview(
+        plan, origin, List.of(), List.of("m2", "m3"), Optional.empty(), List.of());
   }
 }
