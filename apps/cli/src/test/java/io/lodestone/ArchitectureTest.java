@@ -43,7 +43,6 @@ import io.lodestone.restore.repair.RepairDecision;
 import io.lodestone.restore.repair.RepairListener;
 import io.lodestone.restore.repair.RepairNote;
 import io.lodestone.restore.repair.StartupRepair;
-import io.lodestone.restore.swap.DataReplacement;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.server.DataDirectorySink;
@@ -354,8 +353,8 @@ final class ArchitectureTest {
         .resideInAnyPackage(FRONT_ENDS)
         .should()
         .dependOnClassesThat(
-            resideInAPackage("io.lodestone.restore.[member|peers|state|rejoin|swap]")
-                .and(not(belongToAnyOf(Rejoin.class, MemberLogin.class, DataReplacement.class))))
+            resideInAPackage("io.lodestone.restore.[member|peers|state|rejoin]")
+                .and(not(belongToAnyOf(Rejoin.class, MemberLogin.class))))
         .check(program);
   }
 

@@ -216,8 +216,8 @@ public final class FullRestore {
         Closer held = Closer.create();
         OpenedSource source = Interrupts.checked(() -> reading.open(downloads(folders, held)));
         RevisionStream state = new NewClusterState(source, restore).open()) {
-      consent.require(source.harms());
-      source.laterLineages().ifPresent(restore.listener()::lineageReplaced);
+      consent.require(source.owner().harms());
+      source.owner().laterLineages().ifPresent(restore.listener()::lineageReplaced);
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
       Optional<ClusterStart> start =
@@ -237,21 +237,25 @@ public final class FullRestore {
       try {
         transfer = write(state, folders, rules, identity, reportedMembers(source));
       } catch (CorruptDataException | BrokenStreamException e) {
-        source.verify(); // A damaged row can fail before the checksum, whose error names the file.
+        source
+            .owner()
+            .verify(); // A damaged row can fail before the checksum, whose error names the file.
         throw e;
       }
       folders.keep();
       warnOfUnknownRevisions(source, transfer);
       boolean lacksV2Keys = source.history().filter(this::hadV2Keys).isPresent();
-      source.recordRestore();
-      start.ifPresent(source::recordStart);
+      source.owner().recordRestore();
+      Consumer<String> warnings = restore.listener()::warning;
+      start.ifPresent(one -> source.owner().recordStart(one, warnings));
       Optional<ClusterId> clusterId = identity.map(ClusterIdentity::clusterId);
       clusterId.ifPresent(
           id -> {
-            round.ifPresent(one -> source.recordStart(one.toRecord(id, Instant.now())));
-            source.recordSuccession(id, skipped);
+            round.ifPresent(
+                one -> source.owner().recordStart(one.toRecord(id, Instant.now()), warnings));
+            source.owner().recordSuccession(id, skipped, warnings);
           });
-      source.dropDownloads();
+      source.owner().dropDownloads();
       return new RestoreResult(
           transfer,
           rules.startRevision(transfer.revision()) - transfer.revision(),

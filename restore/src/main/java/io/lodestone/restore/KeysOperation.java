@@ -324,7 +324,8 @@ public final class KeysOperation implements Operation<KeysPlan, PartialRestoreRe
     }
     listener.opened(opened.point());
     // To delete what is extra, the whole selection must go back, and not only the set.
-    Optional<UndoneKeys> set = search.found().filter(any -> !rules.deleteExtra()).map(UndoSet::new);
+    Optional<UndoneKeys> set =
+        search.found().filter(any -> !rules.deleteExtra()).map(UndoneKeys::new);
     SelectedKeys keys = SelectedKeys.read(stream, selection, set, folder);
     resources.<Closeable>register(keys::close);
     if (!undoesChanges()) {

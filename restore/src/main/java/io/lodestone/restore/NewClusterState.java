@@ -27,7 +27,8 @@ final class NewClusterState {
     this.source = source;
     this.rules = restore.leaseRules();
     this.listener = restore.listener();
-    this.decision = rules.endLeases() ? source.leaseDecision() : Optional.empty();
+    this.decision =
+        rules.endLeases() ? source.owner().leaseDecision(listener::warning) : Optional.empty();
   }
 
   /** Closing the result closes the source. */

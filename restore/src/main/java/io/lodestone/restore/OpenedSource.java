@@ -64,24 +64,30 @@ final class OpenedSource implements RevisionStream {
       return Optional.empty();
     }
 
+    /** Returns a warning if the source is a repository that continues in later lineages. */
     default Optional<String> laterLineages() {
       return Optional.empty();
     }
 
+    /** Returns the harms of making a cluster of this point. */
     default List<Harm> harms() {
       return List.of();
     }
 
+    /** Fails if the source is a snapshot that does not match its checksum. */
     default void verify() throws IOException {}
 
     default void reportBytes() {}
 
+    /** Records in a repository that a new cluster continues from this point. */
     default void recordRestore() {}
 
+    /** Records in a repository that this cluster takes over, if it is ever backed up. */
     default void recordSuccession(ClusterId clusterId, long bump, Consumer<String> warnings) {}
 
     default void recordStart(ClusterStart start, Consumer<String> warnings) {}
 
+    /** Deletes what was kept for another attempt. */
     default void dropDownloads() throws IOException {}
   }
 
@@ -97,6 +103,10 @@ final class OpenedSource implements RevisionStream {
     return this;
   }
 
+  Owner owner() {
+    return owner;
+  }
+
   /** Returns the point, if the source is a repository. */
   Optional<BackupPoint> point() {
     return owner.point();
@@ -107,20 +117,6 @@ final class OpenedSource implements RevisionStream {
     return owner.history();
   }
 
-  /** Returns the harms of making a cluster of this point. */
-  List<Harm> harms() {
-    return owner.harms();
-  }
-
-  /** Fails if the source is a snapshot that does not match its checksum. */
-  void verify() throws IOException {
-    owner.verify();
-  }
-
-  void recordStart(ClusterStart start) {
-    owner.recordStart(start, listener::warning);
-  }
-
   /** Returns this stream with a lease for every leased key. Closing the result closes this. */
   LeaseRepairStream withLeases(LeaseRules rules) {
     LeaseLookup later = laterLog().map(LeaseLookup.class::cast).orElse(LeaseLookup.NONE);
@@ -128,34 +124,9 @@ final class OpenedSource implements RevisionStream {
         this, rules, later, RestoreSource.temporaryDirectory(), listener::warning);
   }
 
-  /** Returns what tells which leases end, if the source may have revisions after the point. */
-  Optional<LeaseEndingStream.Decision> leaseDecision() throws IOException {
-    return owner.leaseDecision(listener::warning);
-  }
-
   /** Returns what the source has after the point, if it is a repository and has anything. */
   private Optional<LaterLog> laterLog() {
     return owner.laterLog(listener::warning);
-  }
-
-  /** Returns a warning if the source is a repository that continues in later lineages. */
-  Optional<String> laterLineages() {
-    return owner.laterLineages();
-  }
-
-  /** Records in a repository that a new cluster continues from this point. */
-  void recordRestore() {
-    owner.recordRestore();
-  }
-
-  /** Records in a repository that this cluster takes over, if it is ever backed up. */
-  void recordSuccession(ClusterId clusterId, long bump) {
-    owner.recordSuccession(clusterId, bump, listener::warning);
-  }
-
-  /** Deletes what was kept for another attempt. */
-  void dropDownloads() throws IOException {
-    owner.dropDownloads();
   }
 
   @Override

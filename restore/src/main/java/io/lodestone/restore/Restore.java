@@ -239,7 +239,7 @@ public final class Restore {
     OpenedSource opened = open(Optional.empty());
     try {
       NewClusterState state = new NewClusterState(opened, this);
-      opened.recordRestore();
+      opened.owner().recordRestore();
       return state.open();
     } catch (IOException | RuntimeException e) {
       opened.close();

@@ -102,7 +102,10 @@ public final class SeedWorker {
       return SeedReport.of(task.round(), State.NOT_EMPTY);
     }
     List<String> fingerprint = new ArrayList<>();
-    data.stage((staged, wal) -> write(task, old.get(), staged, wal).ifPresent(fingerprint::add));
+    data.stage(
+        staged ->
+            write(task, old.get(), staged.data(), staged.separateWal())
+                .ifPresent(fingerprint::add));
     return new SeedReport(
         task.round(),
         fingerprint.isEmpty() ? State.OUTDATED : State.STAGED,

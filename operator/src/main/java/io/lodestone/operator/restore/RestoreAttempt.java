@@ -154,7 +154,7 @@ final class RestoreAttempt {
     long rows = read(volume);
     if (volume.wal().isPresent()) {
       DataReplacement data = replacement(volume, volume.wal().get().replacement());
-      data.stage((staged, wal) -> write(target(volume, staged, wal), rows));
+      data.stage(staged -> write(target(volume, staged.data(), staged.separateWal()), rows));
       data.install();
     } else if (free) {
       // A directory becomes complete in one step, so data in it are the work of an earlier attempt.
@@ -181,16 +181,16 @@ final class RestoreAttempt {
     // If an earlier attempt has passed the gate, the swap continues without the writer.
     gate.requireNotRevoked();
     data.stage(
-        (staged, wal) -> {
+        staged -> {
           progress.oldRevision = oldRevision(volume, point);
-          write(target(volume, staged, wal), rows);
-          writeMarkers(volume, staged);
+          write(target(volume, staged.data(), staged.separateWal()), rows);
+          writeMarkers(volume, staged.data());
           try {
             gate.await();
           } catch (ConditionException e) {
-            DurableFiles.deleteTree(staged); // the next restore needs the room
-            if (wal.isPresent()) {
-              DurableFiles.deleteTree(wal.get());
+            DurableFiles.deleteTree(staged.data()); // the next restore needs the room
+            if (staged.separateWal().isPresent()) {
+              DurableFiles.deleteTree(staged.wal());
             }
             throw e;
           }

@@ -86,7 +86,7 @@ public final class JournaledSteps<S extends Enum<S>, J extends StepJournal<S, J>
   }
 
   /** Has the new data written beside the present ones, unless they are there already. */
-  public void stage(DataReplacement.MemberWriter writer) throws IOException, InterruptedException {
+  public void stage(DataReplacement.Writer writer) throws IOException, InterruptedException {
     swap().stage(journal.installation().user(), writer);
   }
 

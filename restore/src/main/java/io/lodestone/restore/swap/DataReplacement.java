@@ -65,22 +65,9 @@ public final class DataReplacement {
   @FunctionalInterface
   public interface Writer {
     /**
-     * The directory does not exist yet. If it stays so, the member is left without data. Its path
-     * may be valid only in this process.
+     * The directories do not exist yet. If they stay so, the member is left without data. Their
+     * paths may be valid only in this process.
      */
-    void writeTo(Path directory) throws IOException, InterruptedException;
-  }
-
-  /** A {@link Writer} that also gets a directory for the log, after {@link #withLogIn}. */
-  @FunctionalInterface
-  public interface WriterWithLog {
-    void writeTo(Path directory, Optional<Path> walDirectory)
-        throws IOException, InterruptedException;
-  }
-
-  /** Writes the new data of a member that may keep its log apart. */
-  @Internal
-  public interface MemberWriter {
     void writeTo(DataPlace staged) throws IOException, InterruptedException;
   }
 
@@ -181,12 +168,7 @@ public final class DataReplacement {
 
   /** Has the new data written, unless they are staged already. They outlast a crash. */
   public void stage(Writer writer) throws IOException, InterruptedException {
-    stage(Optional.empty(), staged -> writer.writeTo(staged.data()));
-  }
-
-  /** The same for a member that may keep its log apart. */
-  public void stage(WriterWithLog writer) throws IOException, InterruptedException {
-    stage(Optional.empty(), staged -> writer.writeTo(staged.data(), staged.separateWal()));
+    stage(Optional.empty(), writer);
   }
 
   /**
@@ -195,8 +177,7 @@ public final class DataReplacement {
    * @param user who gets the new data, and the directory if it is lost
    */
   @Internal
-  public void stage(Optional<String> user, MemberWriter writer)
-      throws IOException, InterruptedException {
+  public void stage(Optional<String> user, Writer writer) throws IOException, InterruptedException {
     if (progress().isBefore(Progress.STAGED)) {
       for (DataSwap swap : swaps) {
         swap.prepare(user);
@@ -215,7 +196,7 @@ public final class DataReplacement {
     }
   }
 
-  private static void write(MemberWriter writer, List<Draft> drafts)
+  private static void write(Writer writer, List<Draft> drafts)
       throws IOException, InterruptedException {
     try {
       writer.writeTo(DataPlace.of(drafts.stream().map(Draft::path).toList()));

@@ -33,7 +33,7 @@ final class InterruptedReplacementTest {
   void stage() throws Exception {
     write(data, "old");
     replacement = DataReplacement.ofEtcd(data, "first");
-    replacement.stage(directory -> write(directory, "new"));
+    replacement.stage(staged -> write(staged.data(), "new"));
     aside = DurableFiles.parent(replacement.oldData());
   }
 
@@ -88,7 +88,7 @@ final class InterruptedReplacementTest {
   void resumesInstallation(int steps) throws Exception {
     advance(steps);
 
-    replacement.run(directory -> write(directory, "again"));
+    replacement.run(staged -> write(staged.data(), "again"));
 
     assertThat(data.resolve(LOG)).hasContent("new");
     assertThat(replacement.oldData().resolve(LOG)).hasContent("old");

@@ -28,7 +28,7 @@ final class DataReplacementTest {
 
   @Test
   void oldDataAreKeptAndOtherFilesStay() throws Exception {
-    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "new"));
+    DataReplacement.ofEtcd(data, "first").run(staged -> write(staged.data(), "new"));
 
     assertThat(data.resolve("member/db")).hasContent("new");
     assertThat(data.resolve("notes")).exists();
@@ -42,14 +42,14 @@ final class DataReplacementTest {
     assertThatThrownBy(
             () ->
                 replacement.run(
-                    directory -> {
-                      write(directory, "half");
+                    staged -> {
+                      write(staged.data(), "half");
                       throw new IOException("the disk is full");
                     }))
         .hasMessage("the disk is full");
     assertThat(data.resolve("member/db")).hasContent("old");
 
-    replacement.run(directory -> write(directory, "new"));
+    replacement.run(staged -> write(staged.data(), "new"));
 
     assertThat(data.resolve("member/db")).hasContent("new");
   }
@@ -57,13 +57,13 @@ final class DataReplacementTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRepeatedOneNeverTakesTheNewDataForOld(boolean killedBeforeItsLastRecord) throws Exception {
-    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "new"));
+    DataReplacement.ofEtcd(data, "first").run(staged -> write(staged.data(), "new"));
     Path old = data.resolve(DataReplacement.oldData("first"));
     if (killedBeforeItsLastRecord) {
       Files.delete(old.resolveSibling("installed"));
     }
 
-    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "again"));
+    DataReplacement.ofEtcd(data, "first").run(staged -> write(staged.data(), "again"));
 
     assertThat(data.resolve("member/db")).hasContent("new");
     assertThat(old.resolve("member/db")).hasContent("old");
@@ -71,8 +71,8 @@ final class DataReplacementTest {
 
   @Test
   void aLaterOneKeepsWhatEarlierOnesKept() throws Exception {
-    DataReplacement.ofStore(data, "first").run(directory -> write(directory, "new"));
-    DataReplacement.ofStore(data, "second").run(directory -> {});
+    DataReplacement.ofStore(data, "first").run(staged -> write(staged.data(), "new"));
+    DataReplacement.ofStore(data, "second").run(staged -> {});
 
     assertThat(data.resolve("member")).doesNotExist();
     assertThat(data.resolve(DataReplacement.oldData("first")).resolve("member/db"))
@@ -86,7 +86,7 @@ final class DataReplacementTest {
   void givesNewDataToOwnerOfOldMember() throws Exception {
     FileOwners.setOwner(data.resolve("member"), "1001", Optional.of("1002"));
 
-    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "new"));
+    DataReplacement.ofEtcd(data, "first").run(staged -> write(staged.data(), "new"));
 
     assertThat(Files.readAttributes(data.resolve("member/db"), "unix:uid,gid"))
         .isEqualTo(Map.of("uid", 1001, "gid", 1002));
@@ -124,9 +124,9 @@ final class DataReplacementTest {
     DataReplacement replacement = DataReplacement.ofEtcd(inner, "first").keepingOldDataOn(volume);
 
     replacement.run(
-        directory -> {
-          write(directory, "new");
-          BitnamiScripts.writeMemberId(directory, 0xabc);
+        staged -> {
+          write(staged.data(), "new");
+          BitnamiScripts.writeMemberId(staged.data(), 0xabc);
         });
 
     assertThat(inner.toFile().list()).containsExactlyInAnyOrder("member", "member_id");
@@ -144,7 +144,7 @@ final class DataReplacementTest {
     DataReplacement inside = DataReplacement.ofEtcd(data, "first");
     assertThat(inside.keepingOldDataOn(data).oldData()).isEqualTo(inside.oldData());
 
-    inside.run(directory -> write(directory, "new"));
+    inside.run(staged -> write(staged.data(), "new"));
 
     assertThat(inside.keepingOldDataOn(data.getParent()).oldData()).isEqualTo(inside.oldData());
   }
