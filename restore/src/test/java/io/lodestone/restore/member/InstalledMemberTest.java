@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.find.InstallationFinder;
 import io.lodestone.restore.plan.RecoveryListener;
@@ -102,6 +103,10 @@ final class InstalledMemberTest extends MemberContract {
   }
 
   private void rejoinWith(RejoinStep chosen, Event event) throws Exception {
+    rejoinWith(onFirst(), chosen, event);
+  }
+
+  private void rejoinWith(Recovery options, RejoinStep chosen, Event event) throws Exception {
     RecoveryListener listener =
         new RecoveryListener() {
           @Override
@@ -115,7 +120,7 @@ final class InstalledMemberTest extends MemberContract {
             }
           }
         };
-    try (Recovery recovery = onFirst().reportingTo(listener);
+    try (Recovery recovery = options.reportingTo(listener);
         Rejoin rejoin = recovery.rejoin(List.of())) {
       rejoin.run(Consent.NONE);
     }
@@ -130,6 +135,21 @@ final class InstalledMemberTest extends MemberContract {
 
     awaitQuorum();
     assertThat(StateDirectory.isChanging(machines.get(0))).isFalse();
+  }
+
+  @Test
+  void remembersToReplaceFilesIfKilledAfterTheStop() throws Exception {
+    Event kill =
+        () -> {
+          throw new IOException();
+        };
+
+    assertThatThrownBy(() -> rejoinWith(onFirst().replacingFiles(), RejoinStep.REMOVE, kill))
+        .hasMessage("broken off");
+
+    try (StateDirectory state = StateDirectory.open(machines.get(0), Scheduler.system())) {
+      assertThat(state.isReplacingFiles(state.rejoinJournal().orElseThrow().aside())).isTrue();
+    }
   }
 
   @Test
