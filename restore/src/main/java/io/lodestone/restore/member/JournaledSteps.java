@@ -1,8 +1,8 @@
 package io.lodestone.restore.member;
 
 import com.google.common.collect.Comparators;
-import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Remark;
+import io.lodestone.restore.machine.kept.FileRestore;
 import io.lodestone.restore.machine.kubeadm.DeletedNodes;
 import io.lodestone.restore.state.StepJournal;
 import io.lodestone.restore.swap.DataReplacement;

@@ -337,7 +337,8 @@ public final class Rejoin implements Operation<Rejoin.Plan, Rejoin.Result>, Auto
     shortfalls.addAll(prepared.orElseThrow().foreseen());
     prepared = Optional.empty();
     if (planned.underWay()) {
-      try (Membership cluster = member.membership(ClusterId.parse(planned.clusterId()), others, request.timeout())) {
+      try (Membership cluster =
+          member.membership(ClusterId.parse(planned.clusterId()), others, request.timeout())) {
         new RejoinRun(locked, steps, cluster, () -> requireOthersVoting(planned, others), listener)
             .run(request.deletedNodes(), request.timeout(), shortfalls::add);
       }
