@@ -1,7 +1,6 @@
 package io.lodestone;
 
 import com.google.common.reflect.TypeToken;
-import io.lodestone.api.Internal;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -32,14 +31,10 @@ final class ApiSignatures {
       }
     }
     for (Constructor<?> constructor : type.getConstructors()) {
-      if (!constructor.isAnnotationPresent(Internal.class)) {
-        lines.add("new" + parametersAndExceptions(constructor));
-      }
+      lines.add("new" + parametersAndExceptions(constructor));
     }
     for (Field field : type.getFields()) {
-      if (!field.isAnnotationPresent(Internal.class)) {
-        lines.add(name(field) + ": " + field.getGenericType().getTypeName());
-      }
+      lines.add(name(field) + ": " + field.getGenericType().getTypeName());
     }
     Stream.of(type.getMethods())
         .filter(ApiSignatures::isOurs)
@@ -65,7 +60,6 @@ final class ApiSignatures {
 
   private static boolean isOurs(Method method) {
     return !method.isSynthetic()
-        && !method.isAnnotationPresent(Internal.class)
         && method.getDeclaringClass().getName().startsWith("io.lodestone.")
         && !Set.of("equals", "hashCode", "toString").contains(method.getName());
   }

@@ -3,7 +3,6 @@ package io.lodestone.restore;
 import com.google.common.base.Preconditions;
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.Harm;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
@@ -116,13 +115,11 @@ public final class BackupRepository extends RestoreSource {
    * state. A restore of its revision leaves out what was {@linkplain RepositorySource#endingWith
    * recorded after it}. One of an earlier revision compares the holders of leased keys up to it.
    */
-  @Internal
   public BackupRepository endingWith(Complete end) {
     return with(copy -> copy.earlierEnd = Optional.of(end));
   }
 
   /** Like {@link #endingWith}, and includes all that was recorded at this revision. */
-  @Internal
   public BackupRepository endingAt(long revision) {
     return endingWith(new Complete(revision, Instant.MAX));
   }
@@ -131,7 +128,6 @@ public final class BackupRepository extends RestoreSource {
    * Says whether a full restore ends all leases except those of Kubernetes, as a plan has decided
    * for all members. Otherwise it does if the point's lineage {@linkplain #isReplaced is replaced}.
    */
-  @Internal
   public BackupRepository endingAllLeases(boolean planned) {
     return with(copy -> copy.endsAllLeases = Optional.of(planned));
   }
@@ -141,7 +137,6 @@ public final class BackupRepository extends RestoreSource {
    *
    * @param digest their {@link Passwords#digest}; empty to keep none
    */
-  @Internal
   public BackupRepository withPlannedPasswords(Optional<String> digest) {
     return with(
         copy -> {
@@ -281,7 +276,6 @@ public final class BackupRepository extends RestoreSource {
   }
 
   /** Returns whether the backup continues in later lineages than that of the point. */
-  @Internal
   public boolean isReplaced(BackupPoint point) throws IOException {
     try (Repository repository = open(openStore(), warning -> {})) {
       return LaterLineages.exist(repository, point.lineage());

@@ -1,7 +1,6 @@
 package io.lodestone.restore;
 
 import com.google.common.collect.ImmutableMap;
-import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.FirstRaftIndex;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
@@ -91,7 +90,6 @@ public final class DataDirectories extends RestoreTarget {
    * Marks the token as a person's choice. If it is that of the source's cluster, the restore
    * repeats that cluster's ids, which needs {@linkplain FullRestore#accepting consent}.
    */
-  @Internal
   public DataDirectories withNamedToken() {
     return new DataDirectories(
         cluster, onlyMember, dataRoot, walRoot, firstIndex, Ids.NEW_UNLESS_TOKEN_REPEATS);

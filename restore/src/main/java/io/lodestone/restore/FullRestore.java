@@ -8,7 +8,6 @@ import io.lodestone.api.Consent;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.Harm;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Plan;
@@ -84,7 +83,6 @@ public final class FullRestore {
    * Lets the new cluster start at exactly {@code start}, however many revisions the changes of
    * leased keys add to {@code point}.
    */
-  @Internal
   public FullRestore withBumpFrom(long point, long start) {
     return withBump(RevisionBump.of(start - point))
         .with(copy -> copy.bumpFrom = OptionalLong.of(point));
@@ -119,7 +117,6 @@ public final class FullRestore {
   }
 
   /** The same for a password that bcrypt has hashed. */
-  @Internal
   public FullRestore withRootPasswordHash(String hash) {
     return with(copy -> copy.rootPasswordHash = Optional.of(ByteString.copyFromUtf8(hash)));
   }

@@ -1,11 +1,9 @@
 package io.lodestone.restore;
 
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import org.jspecify.annotations.NullMarked;
 
 /** A member was not restored, because its peers were restored to another point. */
-@Internal
 @NullMarked
 public final class OtherPointException extends LodestoneException {
   private static final long serialVersionUID = 1L;

@@ -1,7 +1,6 @@
 package io.lodestone.restore;
 
 import io.lodestone.api.CorruptDataException;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.client.ClientOptions;
@@ -135,7 +134,6 @@ public final class Restore {
   }
 
   /** Ends no lease, also at an earlier point. No client of the old cluster may use the result. */
-  @Internal
   public Restore exactly() {
     LeaseRules rules = new LeaseRules(leaseRules.missingTtl(), leaseRules.dropLeasedKeys(), false);
     return new Restore(source, point, listener, rules);

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
  * Explains failures of files. Java has exception classes for only a few of the system's errors, so
  * they are told apart by the system's text. Stateless.
  */
-@Internal
 public final class FileFailures {
   private static final int MAX_CAUSES = 32;
 

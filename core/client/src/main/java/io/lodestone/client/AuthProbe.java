@@ -2,7 +2,6 @@ package io.lodestone.client;
 
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
-import io.lodestone.api.Internal;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthenticateRequest;
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * authentication is on by refusing a request without a login. Their {@link UserGrants} are compared
  * too, since the metrics may be out of reach. Thread-safe.
  */
-@Internal
 @NullMarked
 public final class AuthProbe {
   private static final Logger LOG = LoggerFactory.getLogger(AuthProbe.class);

@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -20,7 +19,6 @@ import java.util.Set;
 import javax.net.ssl.SSLException;
 
 /** Turns the status of a failed gRPC call into an exception with a hint for the user. */
-@Internal
 public final class CallFailures {
   private static final String PROPOSAL_DROPPED = "raft proposal dropped";
   private static final String RAFT_STOPPED = "raft: stopped";

@@ -3,7 +3,6 @@ package io.lodestone.client;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.ErrorCode;
-import io.lodestone.api.Internal;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.NullMarked;
  * Finds out what keeps strangers out of a cluster, by calling it as one. A copy of the cluster must
  * keep them out too. Stateless.
  */
-@Internal
 @NullMarked
 public final class ClusterGuard {
   private static final Set<ErrorCode> NEEDS_LOGIN =

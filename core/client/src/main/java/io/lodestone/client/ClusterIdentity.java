@@ -1,7 +1,6 @@
 package io.lodestone.client;
 
 import io.lodestone.api.ClusterId;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * Remembers which cluster answered first, and refuses answers of any other: endpoints of two
  * clusters in one list would mix their histories. Thread-safe.
  */
-@Internal
 public final class ClusterIdentity {
   private final AtomicLong clusterId = new AtomicLong();
   private volatile boolean kine;

@@ -2,7 +2,6 @@ package io.lodestone.client;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -32,14 +31,12 @@ public final class CompactionProbe {
   /**
    * @param key a key that the user may read; it need not exist
    */
-  @Internal
   public CompactionProbe(EtcdConnection connection, ByteString key) {
     this.connection = connection;
     this.key = key;
   }
 
   /** True if {@code member} has compacted past {@code revision}: its compact revision is higher. */
-  @Internal
   public boolean isCompactedPast(Endpoint member, long revision) {
     if (revision < 1) {
       return isCompactedPast(member, 1);
@@ -88,7 +85,6 @@ public final class CompactionProbe {
    * The member's compact revision if it is higher than {@code known}. A compaction at revision 1 or
    * below, which removes nothing, is never seen.
    */
-  @Internal
   public Optional<Long> newerThan(Endpoint member, long known) throws InterruptedException {
     if (!isCompactedPast(member, known)) {
       return Optional.empty();

@@ -11,7 +11,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.ErrorCode;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
@@ -668,17 +667,14 @@ public final class EtcdConnection implements AutoCloseable {
     }
   }
 
-  @Internal
   public ClusterIdentity identity() {
     return identity;
   }
 
-  @Internal
   public boolean hasCredentials() {
     return options.credentials().isPresent();
   }
 
-  @Internal
   public void dropLogin() {
     tokens.forget();
   }

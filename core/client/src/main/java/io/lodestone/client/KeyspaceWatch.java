@@ -10,7 +10,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FragmentPreference;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.WatchCreateRequest;
@@ -91,7 +90,6 @@ public final class KeyspaceWatch implements AutoCloseable {
   }
 
   /** The same with a choice of whether large revisions come in fragments. */
-  @Internal
   public static KeyspaceWatch open(
       EtcdConnection connection,
       Endpoint endpoint,
@@ -263,7 +261,6 @@ public final class KeyspaceWatch implements AutoCloseable {
    * and has the revision in its header; members before 3.4.25 and 3.5.8 may send it before pending
    * events, later ones only after them.
    */
-  @Internal
   public void requestProgress() {
     in.send(
         WatchRequest.newBuilder()

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.Revision;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.NullMarked;
  * database. The facts are from kine's {@code pkg/server} and {@code pkg/logstructured}. Stateless.
  */
 @NullMarked
-@Internal
 public final class Kine {
   /** All keys of Kubernetes and k3s. kine has no range without an end, and keys of its own. */
   public static final KeyRange KEYS = KeyRange.prefix(ByteString.copyFromUtf8("/"));

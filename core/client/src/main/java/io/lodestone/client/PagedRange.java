@@ -2,7 +2,6 @@ package io.lodestone.client;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -73,7 +72,6 @@ public final class PagedRange {
   }
 
   /** Reads the keys as any one member has them, which needs no quorum. */
-  @Internal
   public static PagedRange serializable(EtcdConnection cluster, KeyRange range) {
     return new PagedRange(cluster, range, false, true);
   }
@@ -83,7 +81,6 @@ public final class PagedRange {
     return new PagedRange(cluster, range, keysOnly, true);
   }
 
-  @Internal
   public boolean isOfKine() {
     return cluster.identity().isKine();
   }

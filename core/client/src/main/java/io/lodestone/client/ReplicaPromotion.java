@@ -1,7 +1,6 @@
 package io.lodestone.client;
 
 import io.lodestone.api.Consent;
-import io.lodestone.api.Internal;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.NullMarked;
  * @param bump how many revisions to skip
  * @param force whether to go on without asking the source, and without the rest of the backup
  */
-@Internal
 @NullMarked
 public record ReplicaPromotion(
     ReplicaControl replica, Optional<QuorumProbe> source, long bump, boolean force)

@@ -5,7 +5,6 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.lodestone.api.CorruptDataException;
-import io.lodestone.api.Internal;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.etcdserverpb.SnapshotRequest;
 import io.lodestone.client.transport.SnapshotMessage;
@@ -34,7 +33,6 @@ import java.util.function.Supplier;
  * the database, whose size is a multiple of 512 bytes, and then the SHA-256 of the database (32
  * bytes). The SHA-256 is verified. Confined to one thread.
  */
-@Internal
 public final class SnapshotDownload {
   private static final int SECTOR = 512;
   private static final int TRAILER = 32;

@@ -1,6 +1,5 @@
 package io.lodestone.client;
 
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 
@@ -13,7 +12,6 @@ public final class UnavailableException extends LodestoneException {
 
   private final boolean neverSent;
 
-  @Internal
   public UnavailableException(String message, String hint, boolean neverSent, Throwable cause) {
     super(message, hint, cause);
     this.neverSent = neverSent;

@@ -1,6 +1,5 @@
 package io.lodestone.restore.peers;
 
-import io.lodestone.api.Internal;
 import io.lodestone.client.ClusterAccess;
 import io.lodestone.client.Credentials;
 import java.util.Map;
@@ -42,12 +41,10 @@ public record MemberLogin(
   }
 
   /** Returns this certificate with the user of another login. */
-  @Internal
   public MemberLogin withUserOf(MemberLogin other) {
     return new MemberLogin(other.user, other.password, certificateFile, keyFile, other.origin);
   }
 
-  @Internal
   public MemberLogin withOrigin(Optional<String> other) {
     return new MemberLogin(user, password, certificateFile, keyFile, other);
   }

@@ -2,7 +2,6 @@ package io.lodestone.restore.plan;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.Internal;
 import io.lodestone.auth.Bcrypt;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -81,7 +80,6 @@ public record RecoveryPlan(
         .isPresent();
   }
 
-  @Internal
   public boolean raisesRaftIndex() {
     return raiseRaftIndex.orElse(false);
   }
@@ -164,12 +162,10 @@ public record RecoveryPlan(
           ends.filter(any -> holdersUnknown));
     }
 
-    @Internal
     public boolean endsLeases() {
       return endLeases.orElse(false);
     }
 
-    @Internal
     public boolean endsAllLeases() {
       return endAllLeases.orElse(false);
     }
@@ -203,7 +199,6 @@ public record RecoveryPlan(
    * The token depends on the point, and so does the cluster's id. Members that were recovered to
    * different points or Raft indexes, or not at all, therefore refuse each other.
    */
-  @Internal
   public ClusterSpec cluster() {
     String lineage = point.lineage().orElse("snapshot");
     return new ClusterSpec(

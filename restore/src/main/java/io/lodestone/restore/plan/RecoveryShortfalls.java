@@ -1,7 +1,6 @@
 package io.lodestone.restore.plan;
 
 import io.lodestone.api.FailureText;
-import io.lodestone.api.Internal;
 import io.lodestone.api.Shortfall;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.util.List;
@@ -10,7 +9,6 @@ import org.jspecify.annotations.NullMarked;
 
 /** Words what a recovery or a rejoin has left undone on one machine. Stateless. */
 @NullMarked
-@Internal
 public final class RecoveryShortfalls {
   private RecoveryShortfalls() {}
 

@@ -1,6 +1,5 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.api.Internal;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.point.LogTail;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.NullMarked;
  * thread.
  */
 @NullMarked
-@Internal
 public final class BackupWatch {
   /** Twice the usual time between two marks. */
   private static final Duration SILENCE = Duration.ofSeconds(20);

@@ -1,6 +1,5 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.api.Internal;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.member.LocalMember;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** What a recovery uses of the world around it, so that a simulation can stand in for that. */
-@Internal
 public interface Environment {
   Scheduler scheduler();
 

@@ -1,7 +1,6 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.ClusterId;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -26,7 +25,6 @@ import java.util.stream.Stream;
  * @param running the members that responded to a probe
  * @param healthy whether the members on the machines all have a leader, and no second cluster runs
  */
-@Internal
 public record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean healthy) {
   /** Refuses a recovery because the old cluster is, or may be, in use. */
   static final class AliveException extends LodestoneException {

@@ -1,7 +1,6 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.FailureText;
-import io.lodestone.api.Internal;
 import io.lodestone.repository.journal.JournalLocation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.files.DurableFiles;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.NullMarked;
 
 /** Finds and reads the files of the outage journals on one machine. Changes and locks nothing. */
 @NullMarked
-@Internal
 public record OutageJournalFiles(Machine machine) implements OutageJournalHost {
   /** The default directories, for agents of earlier releases, which record no location. */
   private static final List<String> USUAL_PARENTS =

@@ -1,6 +1,5 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.api.Internal;
 import io.lodestone.repository.journal.JournalLocation;
 import java.io.IOException;
 import java.util.List;
@@ -9,7 +8,6 @@ import org.jspecify.annotations.NullMarked;
 
 /** A machine on which a backup agent may have left changes that the repository lacks. */
 @NullMarked
-@Internal
 public interface OutageJournalHost {
   /**
    * A journal's folder.

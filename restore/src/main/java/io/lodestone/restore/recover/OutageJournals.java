@@ -2,7 +2,6 @@ package io.lodestone.restore.recover;
 
 import com.google.common.collect.Lists;
 import io.lodestone.api.FailureText;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.RepositoryHeldException;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.NullMarked;
  * Confined to one thread.
  */
 @NullMarked
-@Internal
 public final class OutageJournals implements AutoCloseable {
   /** Long enough for the claim of an agent that has just died to run out. */
   private static final Duration WRITER_TIMEOUT =

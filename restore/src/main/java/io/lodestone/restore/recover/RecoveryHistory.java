@@ -1,7 +1,6 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.ClusterId;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.repository.chain.Lineage;
@@ -35,7 +34,6 @@ import java.util.function.Consumer;
  * Reads and extends the history of a recovery's cluster in its repository. A recovery must also
  * work without that, so every failure is a warning. Confined to one thread.
  */
-@Internal
 public final class RecoveryHistory {
   /** Covers an agent that is restarting, since it has found another cluster. */
   private static final Duration RECENT = Duration.ofMinutes(1);

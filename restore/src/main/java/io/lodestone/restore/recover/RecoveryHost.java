@@ -1,7 +1,6 @@
 package io.lodestone.restore.recover;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.machine.Remark;
@@ -25,7 +24,6 @@ import java.util.Optional;
  * A member's machine, as a recovery drives it. Every step does nothing if it is done already.
  * Arguments and results travel as JSON to other machines. Confined to one thread.
  */
-@Internal
 public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
   RemoteCalls<RecoveryHost> PROTOCOL =
       new RemoteCalls<>(RecoveryHost.class, "lodestone-recover/1 ");

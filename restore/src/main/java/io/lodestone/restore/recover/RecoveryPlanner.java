@@ -1,7 +1,6 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.Harm;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.auth.Bcrypt;
@@ -38,7 +37,6 @@ import java.util.stream.Stream;
  * Decides on the plan of a recovery: one of the {@link EarlierPlans}, or else a new one. Changes
  * nothing. Confined to one thread.
  */
-@Internal
 public final class RecoveryPlanner {
   /** The cluster continues at a multiple of this, and skips at least as many revisions. */
   static final long STRIDE = 1_000_000_000;

@@ -1,7 +1,6 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.Harm;
-import io.lodestone.api.Internal;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.notes.ConfiguredCluster;
@@ -42,7 +41,6 @@ public abstract class RecoverySource implements AutoCloseable {
    *
    * @param highestRevision the highest revision that clients are known to have seen
    */
-  @Internal
   public record Offer(RecoveryPlan.Point point, long highestRevision) {}
 
   RecoverySource() {}
@@ -131,7 +129,6 @@ public abstract class RecoverySource implements AutoCloseable {
     return point.isEmpty() ? List.of() : urlsOf(members(point.get()).members());
   }
 
-  @Internal
   public static List<String> urlsOf(List<MemberList.Entry> members) {
     return members.stream()
         .flatMap(member -> Stream.concat(member.peerUrls().stream(), member.clientUrls().stream()))

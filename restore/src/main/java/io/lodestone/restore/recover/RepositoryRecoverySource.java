@@ -3,7 +3,6 @@ package io.lodestone.restore.recover;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.Harm;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
@@ -75,7 +74,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** A repository, as the source of a recovery. Confined to one thread. */
-@Internal
 public final class RepositoryRecoverySource extends RecoverySource {
   /** Where a repository is, and whose lineages count. */
   record Location(

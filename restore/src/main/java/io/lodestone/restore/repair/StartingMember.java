@@ -1,7 +1,6 @@
 package io.lodestone.restore.repair;
 
 import io.lodestone.api.ClusterId;
-import io.lodestone.api.Internal;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.member.DataCondition;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 
 /** The settings and files of a member that is about to start. A simulation stands in for them. */
-@Internal
 public interface StartingMember {
   /**
    * A snapshot of what damaged files still have.

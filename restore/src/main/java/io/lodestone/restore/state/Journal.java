@@ -1,6 +1,5 @@
 package io.lodestone.restore.state;
 
-import io.lodestone.api.Internal;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.plan.HashProof;
 import io.lodestone.restore.plan.RecoveryPlan;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
  * @param undoneAside in an undo, the {@code aside} of the recovery that it takes back
  * @param proof present from {@link Stage#PROVED} on
  */
-@Internal
 public record Journal(
     int version,
     RecoveryPlan plan,

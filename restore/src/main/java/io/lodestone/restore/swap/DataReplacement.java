@@ -1,7 +1,6 @@
 package io.lodestone.restore.swap;
 
 import com.google.common.io.Closer;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
@@ -29,7 +28,6 @@ import java.util.function.Function;
  */
 public final class DataReplacement {
   /** What is done for certain, in order. Each but the first is recorded by an empty file. */
-  @Internal
   public enum Progress {
     NONE(""),
     /** The new data are complete. Old data may have been moved. */
@@ -91,7 +89,6 @@ public final class DataReplacement {
    *
    * @param recordedElsewhere how far the swap had come according to a journal of version 1
    */
-  @Internal
   public static DataReplacement of(
       Machine machine,
       Installation installation,
@@ -130,7 +127,6 @@ public final class DataReplacement {
   }
 
   /** Uses this folder for the old and new content of the data directory. */
-  @Internal
   public DataReplacement in(Path folder) {
     List<DataSwap> moved = new ArrayList<>(swaps);
     moved.set(0, swaps.get(0).withFolder(folder));
@@ -176,7 +172,6 @@ public final class DataReplacement {
    *
    * @param user who gets the new data, and the directory if it is lost
    */
-  @Internal
   public void stage(Optional<String> user, Writer writer) throws IOException, InterruptedException {
     if (progress().isBefore(Progress.STAGED)) {
       for (DataSwap swap : swaps) {
@@ -256,7 +251,6 @@ public final class DataReplacement {
    * Takes back a replacement that is not installed, and deletes its new data. Does nothing if
    * somebody has put other data in the place of the old ones.
    */
-  @Internal
   public void abandon() throws IOException {
     if (!isHalfDone() || hasEmptyPlace()) {
       revert();
@@ -265,7 +259,6 @@ public final class DataReplacement {
   }
 
   /** Whether the data directory, or that of the log, has no data in use. */
-  @Internal
   public boolean hasEmptyPlace() throws IOException {
     for (DataSwap swap : swaps) {
       if (swap.dataIn(swap.directory()).isEmpty()) {
@@ -301,7 +294,6 @@ public final class DataReplacement {
   }
 
   /** Whether a kill has left the member with neither all of its old data nor all of the new. */
-  @Internal
   public boolean isHalfDone() throws IOException {
     return switch (progress()) {
       case NONE, STAGED -> hasMovedData();
@@ -310,7 +302,6 @@ public final class DataReplacement {
     };
   }
 
-  @Internal
   public boolean hasMovedData() throws IOException {
     for (DataSwap swap : swaps) {
       if (!swap.dataIn(swap.old()).isEmpty()) {
@@ -335,7 +326,6 @@ public final class DataReplacement {
   }
 
   /** A kill can come between the last move and its record, and a reboot then starts the member. */
-  @Internal
   public Progress progress() throws IOException {
     Progress recorded = recordedProgress();
     return recorded == Progress.SET_ASIDE && isAllStagedInPlace() ? Progress.INSTALLED : recorded;
@@ -351,7 +341,6 @@ public final class DataReplacement {
   }
 
   /** Makes an installation durable that a kill has left without its record. Moves nothing. */
-  @Internal
   public void confirmInstalled() throws IOException {
     if (recordedProgress() == Progress.SET_ASIDE) {
       for (DataSwap swap : swaps) {

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.Internal;
 import io.lodestone.api.authpb.UserAddOptions;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -20,7 +19,6 @@ import java.util.Set;
  * Passwords that replace those of a source. The auth revision rises as it would in etcd, so that
  * older tokens are rejected and a backup notices the change. Immutable.
  */
-@Internal
 public final class Passwords {
   public static final Passwords NONE = new Passwords(Map.of());
 

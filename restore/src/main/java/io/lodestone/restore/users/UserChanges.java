@@ -3,7 +3,6 @@ package io.lodestone.restore.users;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Harm;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.authpb.User;
@@ -39,7 +38,6 @@ public final class UserChanges {
   }
 
   /** Returns the present passwords that stay, where they differ from those of the point. */
-  @Internal
   public Passwords keptPasswords() {
     Map<String, ByteString> kept = new HashMap<>();
     present

@@ -1,7 +1,6 @@
 package io.lodestone.restore.users;
 
 import io.lodestone.api.FailureText;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.keys.KeyServiceUnavailableException;
@@ -22,7 +21,6 @@ import java.util.function.Consumer;
  * two bases. Damage must not stop a restore, since it may be the reason to go back. A failure that
  * may pass does stop it, or one member would get other passwords than the next. Immutable.
  */
-@Internal
 public final class UserHistory {
   private final Repository repository;
   private final Lineage lineage;

@@ -2,7 +2,6 @@ package io.lodestone.mvcc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.ErrorCode;
-import io.lodestone.api.Internal;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
@@ -340,7 +339,6 @@ public final class Engine implements AutoCloseable {
    * Like {@link #promote(long)}, and ends these leases in the same write. Their keys take the next
    * revision, so {@code revision} must be above that to compact the history.
    */
-  @Internal
   public void promote(long revision, LeaseEndings endings) throws IOException {
     promote(revision, applier -> applier.apply(revision, endings));
   }

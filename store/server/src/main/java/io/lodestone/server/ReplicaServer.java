@@ -2,7 +2,6 @@ package io.lodestone.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.BindableService;
-import io.lodestone.api.Internal;
 import io.lodestone.auth.TokenProvider;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
@@ -168,7 +167,6 @@ public final class ReplicaServer implements AutoCloseable {
    * The same for a copy of an earlier point. The endings are not stored, so a start after a crash
    * between the commit and the engine's write drops all leases instead.
    */
-  @Internal
   public StoreServer promote(Path engineDirectory, long revision, LeaseEndings endings)
       throws IOException {
     return promote(engineDirectory, new PromotionRecord(revision, true), Optional.of(endings));

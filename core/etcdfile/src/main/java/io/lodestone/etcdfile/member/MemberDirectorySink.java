@@ -1,6 +1,5 @@
 package io.lodestone.etcdfile.member;
 
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.etcdfile.bolt.BackgroundSync;
@@ -125,7 +124,6 @@ public final class MemberDirectorySink implements RevisionSink {
   }
 
   /** Replaces the cluster's token by one that is known only at the commit. Returns this sink. */
-  @Internal
   public MemberDirectorySink withLateToken(Supplier<String> chosen) {
     token = chosen;
     return this;

@@ -1,6 +1,5 @@
 package io.lodestone.etcdfile.replay;
 
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.ItemReader;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.NullMarked;
  * @param scratch takes temporary files
  */
 @NullMarked
-@Internal
 public record AppliedRevision(Path dataDirectory, Path walDirectory, Path scratch) {
   /** Empty unless the member is beyond this revision, as far as its files can be read. */
   public OptionalLong above(long known) {

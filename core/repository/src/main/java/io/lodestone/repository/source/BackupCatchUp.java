@@ -1,7 +1,6 @@
 package io.lodestone.repository.source;
 
 import com.google.common.base.Stopwatch;
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.repository.chain.Lineage;
@@ -16,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /** Waits until a backup has all that its cluster had at a given time. Stateless. */
-@Internal
 @NullMarked
 public final class BackupCatchUp {
   private static final Duration POLL = Duration.ofMillis(500);

@@ -2,7 +2,6 @@ package io.lodestone.repository.source;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.Internal;
 import io.lodestone.api.KeyRange;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.Lineage;
@@ -110,7 +109,6 @@ public final class RepositorySource implements RevisionSource {
    * The same lineage, as it was when it ended with this mark. Users, leases and compactions raise
    * no revision, so {@link #at(long)} includes those that were recorded after that.
    */
-  @Internal
   public RepositorySource endingWith(Complete end) {
     return new RepositorySource(
         reader, lineage, OptionalLong.of(end.revision()), Optional.of(end), objectsAhead);
@@ -256,7 +254,6 @@ public final class RepositorySource implements RevisionSource {
    * Opens a stream that leads to the same state of these keys as {@link #openAtBase}, and reads
    * little else. It has no leases, users or members.
    */
-  @Internal
   public RevisionStream openKeys(List<KeyRange> keys) throws IOException {
     return openAvoidingDamage(
         (source, recoveryPoints) -> {

@@ -1,6 +1,5 @@
 package io.lodestone.repository.verdict;
 
-import io.lodestone.api.Internal;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.NullMarked;
  * Checks that the keys at hand can read a lineage's newest point. An audit does not show that,
  * since it needs no keys. Stateless.
  */
-@Internal
 @NullMarked
 public final class KeysetCheck {
   /** Enough to pass the entries without contents, such as those of a new writer. */
