@@ -38,24 +38,16 @@ public final class RecoveryHistory {
   /** Covers an agent that is restarting, since it has found another cluster. */
   private static final Duration RECENT = Duration.ofMinutes(1);
 
-  /** Opens the repository, or returns the one that is open. */
-  interface Access {
-    Repository repository() throws IOException;
-
-    /** The lineage to which the cluster's backups go now. */
-    Lineage current() throws IOException;
-  }
-
   private interface Query<T> {
     T on(Repository repository) throws IOException;
   }
 
-  private final Access access;
+  private final RepositoryRecoverySource backup;
   private final Consumer<String> warnings;
   private boolean readingFailed;
 
-  RecoveryHistory(Access access, Consumer<String> warnings) {
-    this.access = access;
+  RecoveryHistory(RepositoryRecoverySource backup, Consumer<String> warnings) {
+    this.backup = backup;
     this.warnings = warnings;
   }
 
@@ -65,14 +57,15 @@ public final class RecoveryHistory {
     if (named.isPresent()) {
       return named.get();
     }
-    return plan.undoes().isPresent() ? lineageOf(plan.undoes().get()) : access.current();
+    return plan.undoes().isPresent() ? lineageOf(plan.undoes().get()) : backup.resolver().current();
   }
 
   /** Returns the highest revision that clients are known to have seen; 0 if that is unknown. */
   long highestRevision(Optional<RecoveryPlan> undone) {
     return read(repository ->
             new RepositorySource(
-                    repository, undone.isPresent() ? lineageOf(undone.get()) : access.current())
+                    repository,
+                    undone.isPresent() ? lineageOf(undone.get()) : backup.resolver().current())
                 .usedRevisions()
                 .highest())
         .orElse(0L);
@@ -107,7 +100,7 @@ public final class RecoveryHistory {
    * Unlike the other methods, this fails if the repository does.
    */
   List<Map.Entry<Long, LogTail>> endsBefore(RecoveryPlan plan) throws IOException {
-    Repository repository = access.repository();
+    Repository repository = backup.repository();
     List<Map.Entry<Long, LogTail>> ends = new ArrayList<>();
     for (Lineage lineage : inUse(repository, plan)) {
       LogTail.read(repository.log(lineage))
@@ -138,7 +131,7 @@ public final class RecoveryHistory {
    * unless both are backed up. Fails if the repository does.
    */
   Optional<Shortfall> lostNodes(RecoveryPlan plan, Path spoolDirectory) throws IOException {
-    Repository repository = access.repository();
+    Repository repository = backup.repository();
     Optional<Lineage> recovered = repository.newest(plan.cluster().clusterId().value());
     Optional<Lineage> replaced = replacedBy(plan);
     return recovered.isEmpty() || replaced.isEmpty()
@@ -157,10 +150,10 @@ public final class RecoveryHistory {
           Lineage lineage = lineageOf(plan);
           if (plan.point().lineage().isPresent()) {
             // A store, or a copy, has no succession. Its agent recognizes it by this note.
-            new Successions(access.repository())
+            new Successions(backup.repository())
                 .recordRestore(lineage, plan.point().revision(), Clock.fixed(now, ZoneOffset.UTC));
           }
-          new RepositorySource(access.repository(), lineage)
+          new RepositorySource(backup.repository(), lineage)
               .recordStart(
                   new ClusterStart(lineage, plan.point().revision(), plan.newRevision()), warnings);
         });
@@ -176,7 +169,7 @@ public final class RecoveryHistory {
         "the recovery",
         warnings,
         () ->
-            new Successions(access.repository())
+            new Successions(backup.repository())
                 .record(
                     new Successions.NewCluster(
                         plan.undoes().isPresent() ? Cause.UNDO : Cause.RECOVERY,
@@ -196,13 +189,13 @@ public final class RecoveryHistory {
         "the undo",
         warnings,
         () ->
-            new Successions(access.repository())
+            new Successions(backup.repository())
                 .recordReturn(undone.cluster().clusterId().value(), clusterId.value(), now));
   }
 
   private <T> Optional<T> read(Query<T> query) {
     try {
-      return readingFailed ? Optional.empty() : Optional.of(query.on(access.repository()));
+      return readingFailed ? Optional.empty() : Optional.of(query.on(backup.repository()));
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       readingFailed = true;
       warnings.accept("continuing without the cluster's history in the backup: " + e.getMessage());

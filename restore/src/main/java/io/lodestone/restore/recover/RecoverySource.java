@@ -52,19 +52,10 @@ public abstract class RecoverySource implements AutoCloseable {
    */
   public static RecoverySource repository(
       String address, ContentCipher keyset, Optional<String> lineage) {
-    return repository(address, Optional.empty(), keyset, lineage);
+    return repository(address, Optional.empty(), keyset, lineage, Optional.empty());
   }
 
-  /** The same with these credentials, if there are any. */
-  public static RecoverySource repository(
-      String address,
-      Optional<ObjectStoreCredentials> credentials,
-      ContentCipher keyset,
-      Optional<String> lineage) {
-    return repository(address, credentials, keyset, lineage, Optional.empty());
-  }
-
-  /** The same, limited to the lineages of this cluster if one is given. */
+  /** The same with these credentials, and only the lineages of this cluster, if they are given. */
   public static RecoverySource repository(
       String address,
       Optional<ObjectStoreCredentials> credentials,

@@ -103,19 +103,7 @@ public final class RepositoryRecoverySource extends RecoverySource {
     this.stores = stores;
     this.lineage = lineage;
     this.clock = clock;
-    this.history = new RecoveryHistory(new HistoryAccess(), text -> listener.warning(text));
-  }
-
-  private final class HistoryAccess implements RecoveryHistory.Access {
-    @Override
-    public Repository repository() throws IOException {
-      return RepositoryRecoverySource.this.repository();
-    }
-
-    @Override
-    public Lineage current() throws IOException {
-      return resolver().current();
-    }
+    this.history = new RecoveryHistory(this, text -> listener.warning(text));
   }
 
   /** Takes the lineage of a moment that a person has chosen. */

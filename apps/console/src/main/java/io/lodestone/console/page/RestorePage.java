@@ -187,7 +187,8 @@ public record RestorePage(
             repository.address(),
             repository.credentials(),
             repository.cipher(),
-            Optional.of(moment.lineage().toString()));
+            Optional.of(moment.lineage().toString()),
+            Optional.empty());
     try (Recovery recovery = Recovery.from(source)) {
       return recovery
           .at(RecoveryTarget.of(moment.revision()), Long.toString(moment.revision()))
