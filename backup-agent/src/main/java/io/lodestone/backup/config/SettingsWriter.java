@@ -76,15 +76,6 @@ public record SettingsWriter(AgentSettings settings) {
     return withText(YamlText.append(text(), "clusters", entry(name, cluster).stripIndent()));
   }
 
-  /** Whether these settings are the others, apart from comments and further clusters. */
-  public boolean includes(SettingsWriter other) {
-    Map<String, Object> root = root();
-    Map<String, Object> clusters = YamlText.group(root.get("clusters"));
-    clusters.keySet().retainAll(other.settings().names());
-    root.put("clusters", clusters);
-    return root.equals(other.root());
-  }
-
   private static String entry(String name, NewCluster cluster) {
     List<String> lines = new ArrayList<>(List.of("  " + quoted(name) + ":"));
     addSection(lines, "source", cluster.source().toSettings());
@@ -153,11 +144,18 @@ public record SettingsWriter(AgentSettings settings) {
     return set(yaml(entries), "clusters", cluster, ClusterSetting.KEEP_FILES.key());
   }
 
-  /** Changes the address of the metrics, if there is one. */
+  /** Returns the address of the metrics. */
+  public Optional<String> listen() {
+    return root().get("listen") instanceof String address ? Optional.of(address) : Optional.empty();
+  }
+
+  /** Changes that address, if there is one. */
   public SettingsWriter withListen(UnaryOperator<String> change) {
-    return root().get("listen") instanceof String old
-        ? set(yaml(change.apply(old)), "listen")
-        : this;
+    return listen()
+        .map(change)
+        .filter(changed -> !listen().equals(Optional.of(changed)))
+        .map(changed -> set(yaml(changed), "listen"))
+        .orElse(this);
   }
 
   /** Replaces a path wherever the text has it. */

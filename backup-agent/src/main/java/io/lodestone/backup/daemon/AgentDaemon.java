@@ -7,6 +7,7 @@ import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.metrics.AgentMetrics;
+import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.StatusPages;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.concurrent.PeriodicTasks;
@@ -17,7 +18,9 @@ import io.lodestone.restore.machine.Machine;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,7 @@ public final class AgentDaemon implements AutoCloseable {
 
   private final AgentConfigFile file;
   private final Clock clock;
+  private final Instant started;
   private final AgentMetrics metrics;
   private final Schedules schedules;
   private final MachineMonitor monitor;
@@ -58,15 +62,24 @@ public final class AgentDaemon implements AutoCloseable {
   private final Map<String, ClusterWorker> workers = new TreeMap<>();
 
   @GuardedBy("lock")
+  private final Map<ClusterWorker, AgentReporter> reporters = new HashMap<>();
+
+  @GuardedBy("lock")
   private AgentConfig config;
 
   @GuardedBy("lock")
   private Optional<MetricsServer> port = Optional.empty();
 
   private AgentDaemon(
-      AgentConfigFile file, AgentConfig config, Clock clock, Schedules schedules, Machine machine) {
+      AgentConfigFile file,
+      AgentConfig config,
+      Instant started,
+      Clock clock,
+      Schedules schedules,
+      Machine machine) {
     this.file = file;
     this.config = config;
+    this.started = started;
     this.clock = clock;
     this.metrics = new AgentMetrics(clock);
     this.schedules = schedules;
@@ -99,8 +112,10 @@ public final class AgentDaemon implements AutoCloseable {
       Supplier<Schedules> ticking,
       Machine machine,
       Duration machineTick) {
+    Instant beforeReading = clock.instant();
     AgentConfigFile.Usable settings = file.readUsable();
-    AgentDaemon daemon = new AgentDaemon(file, settings.config(), clock, ticking.get(), machine);
+    AgentDaemon daemon =
+        new AgentDaemon(file, settings.config(), beforeReading, clock, ticking.get(), machine);
     boolean started = false;
     try {
       settings
@@ -259,18 +274,22 @@ public final class AgentDaemon implements AutoCloseable {
                     .addKeyValue("reason", found.text() + "; " + found.hint())
                     .log("the retention policy is suspended"));
     FollowOptions follow = FollowOptions.in(config.spoolDirectory());
+    ClusterMetrics counted = metrics.add(plan.name());
     ClusterWorker worker =
         new ClusterWorker(
             plan,
             WriterIdentity.here(config.agentId()),
             follow,
             file.seenEntries(),
-            metrics.add(plan.name()),
+            counted,
             schedules,
             clock,
             this::followMove);
     workers.put(plan.name(), worker);
     worker.start();
+    AgentReporter reporter = new AgentReporter(worker, counted, started, clock);
+    reporters.put(worker, reporter);
+    reporter.start();
   }
 
   private void followMove(ClusterWorker worker) throws InterruptedException {
@@ -287,6 +306,7 @@ public final class AgentDaemon implements AutoCloseable {
     ending.forEach(ClusterWorker::stop);
     for (ClusterWorker worker : ending) {
       worker.join();
+      reporters.remove(worker).stop();
       workers.remove(worker.plan().name());
       metrics.remove(worker.plan().name());
     }

@@ -96,6 +96,8 @@ final class ClusterWorker {
   private final RetrySupervisor supervisor = new RetrySupervisor(LONGEST_PAUSE);
   private volatile Optional<Backup> current = Optional.empty();
 
+  private volatile Optional<Long> reachedHistory = Optional.empty();
+
   /** Made once the repository's location is known. */
   private Optional<Backlog> backlog = Optional.empty();
 
@@ -164,6 +166,16 @@ final class ClusterWorker {
 
   ClusterSettings plan() {
     return plan;
+  }
+
+  /** The history of the cluster that this worker has reached last. */
+  Optional<Long> history() {
+    return reachedHistory;
+  }
+
+  /** How the cluster is reached now. */
+  ClientOptions source() {
+    return members.source();
   }
 
   /** Queues a task outside of its schedule. */
@@ -378,6 +390,7 @@ final class ClusterWorker {
                 () -> current.ifPresent(Backup::requestWriterCheck))) {
 
       long history = Lineage.history(connection.clusterId(), plan.prefix());
+      reachedHistory = Optional.of(history);
       Optional<TakeoverTimeout> takeover =
           awaitTurn(lease, repository, history, new StandbyCheck(plan, connection, repository));
       if (takeover.isPresent()) {

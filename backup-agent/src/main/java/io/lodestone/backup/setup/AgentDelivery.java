@@ -1,31 +1,17 @@
 package io.lodestone.backup.setup;
 
+import com.google.common.collect.Maps;
+import com.google.common.io.Closer;
+import io.lodestone.api.BuildInfo;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.config.AgentConfig;
+import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.ClusterSettings;
-import io.lodestone.backup.config.ClusterValues;
-import io.lodestone.backup.config.SettingsWriter;
-import io.lodestone.client.ClientOptions;
-import io.lodestone.client.ClusterAccess;
-import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.UnavailableException;
-import io.lodestone.repository.files.FileSets;
-import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.restore.access.AgentVariables;
-import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.controlplane.StaticPod;
-import io.lodestone.restore.machine.find.AgentInstaller;
-import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.repository.format.Encryption;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
 import io.lodestone.restore.machine.units.AgentUnit;
-import io.lodestone.restore.machine.units.InstalledAgent;
-import io.lodestone.restore.machine.units.SystemdService;
-import io.lodestone.restore.settings.AgentSettings;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
-import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -34,30 +20,21 @@ import java.io.Writer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
- * Sets up the agent of this machine on other machines. The settings and their secrets travel as
- * JSON on the standard input of a command such as ssh. It only adds to what a machine has, and may
- * be repeated. Stateless.
+ * Gives other machines the agent that this one has: its settings, secrets, keysets and build.
+ * Either all of them get it, or they stay as they were. All machines first try the settings. Then
+ * one after another installs them, so that some agent always writes. May be repeated. Stateless.
  */
 public final class AgentDelivery {
   private static final RemoteCalls<Receiver> PROTOCOL =
-      new RemoteCalls<>(Receiver.class, "lodestone-agent/2 ");
-
-  private static final StaticPod API_SERVER = new StaticPod("kube-apiserver", List.of(), true);
-
-  private static final List<Function<ClusterAccess.Tls, Optional<Path>>> TLS_FILES =
-      List.of(
-          ClusterAccess.Tls::caFile,
-          ClusterAccess.Tls::certificateFile,
-          ClusterAccess.Tls::keyFile);
+      new RemoteCalls<>(Receiver.class, "lodestone-agent/3 ");
 
   /**
    * What a machine receives.
@@ -65,284 +42,144 @@ public final class AgentDelivery {
    * @param beside the content of the files beside the settings, by name
    */
   public record Bundle(String path, String settings, Map<String, String> beside) {
+    static Bundle of(Path settings) throws IOException {
+      String text = TextFile.read(settings);
+      Map<String, String> beside = new TreeMap<>();
+      try (DirectoryStream<Path> files =
+          Files.newDirectoryStream(DurableFiles.parent(settings), Files::isRegularFile)) {
+        for (Path file : files) {
+          if (!file.equals(settings)
+              && (file.endsWith(AgentUnit.ENVIRONMENT) || text.contains(file.toString()))) {
+            beside.put(file.getFileName().toString(), TextFile.read(file));
+          }
+        }
+      }
+      return new Bundle(settings.toString(), text, beside);
+    }
+
     @Override
     public String toString() {
       return path;
     }
   }
 
-  /** The other machine. */
-  public interface Receiver extends Closeable {
-    /** Starts the agent, and returns the name that the machine has for itself. */
-    String install(Bundle bundle) throws IOException, InterruptedException;
+  /**
+   * What an agent would run with, apart from the bundle.
+   *
+   * @param keys the key that encrypts, by cluster; a keyset need not be in the bundle
+   */
+  public record Trial(BuildInfo build, Map<String, Long> keys) {
+    static Trial of(List<ClusterSettings> clusters) {
+      Map<String, Long> keys = new TreeMap<>();
+      for (ClusterSettings one : clusters) {
+        one.repository()
+            .cipher()
+            .newest()
+            .map(Encryption::keyId)
+            .ifPresent(key -> keys.put(one.name(), key));
+      }
+      return new Trial(BuildInfo.current(), keys);
+    }
+  }
 
-    @Override
-    default void close() throws IOException {}
+  /** The other machine. Closing it undoes what is not committed, so a sender may die. */
+  public interface Receiver extends Closeable {
+    /** Fails with a hint unless an agent could work with the bundle there. Changes nothing. */
+    Trial check(Bundle bundle) throws IOException, InterruptedException;
+
+    /** Waits until the agent works with that bundle. Returns false if it did so already. */
+    boolean install() throws IOException, InterruptedException;
+
+    void undo() throws IOException, InterruptedException;
+
+    void commit() throws IOException, InterruptedException;
   }
 
   private AgentDelivery() {}
 
-  /**
-   * Runs {@code command}, which calls {@link #serve} on {@code host}. Returns the name that the
-   * machine has for itself.
-   */
-  static String send(Path settings, String host, List<String> command)
-      throws IOException, InterruptedException {
-    Bundle bundle = read(settings);
-    try (Receiver receiver = PROTOCOL.connect(host, command)) {
-      return receiver.install(bundle);
-    }
-  }
-
   /** Answers {@link #send} until the input ends. */
   public static void serve(Receiver receiver, BufferedReader in, Writer out) throws IOException {
-    PROTOCOL.serve(receiver, in, out);
+    try (receiver) {
+      PROTOCOL.serve(receiver, in, out);
+    }
   }
 
-  private static Bundle read(Path settings) throws IOException {
-    String text = TextFile.read(settings);
-    Map<String, String> beside = new TreeMap<>();
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(DurableFiles.parent(settings), Files::isRegularFile)) {
-      for (Path file : files) {
-        if (!file.equals(settings)
-            && (file.endsWith(AgentUnit.ENVIRONMENT) || text.contains(file.toString()))) {
-          beside.put(file.getFileName().toString(), TextFile.read(file));
+  /**
+   * Delivers to the hosts whose commands call {@link #serve}. Returns for each whether its agent
+   * had to be started or restarted.
+   */
+  static Map<String, Boolean> send(
+      LocalAgent own, Map<String, List<String>> commands, Consumer<String> steps)
+      throws IOException, InterruptedException {
+    try (Closer connections = Closer.create()) {
+      Map<String, Receiver> hosts = new LinkedHashMap<>();
+      for (Map.Entry<String, List<String>> host : commands.entrySet()) {
+        hosts.put(
+            host.getKey(), connections.register(PROTOCOL.connect(host.getKey(), host.getValue())));
+      }
+      return deliver(own, hosts, steps);
+    }
+  }
+
+  static Map<String, Boolean> deliver(
+      LocalAgent own, Map<String, Receiver> hosts, Consumer<String> steps)
+      throws IOException, InterruptedException {
+    Map<String, Boolean> started = new LinkedHashMap<>();
+    try {
+      Trial wanted = Trial.of(own.clusters());
+      Bundle bundle = Bundle.of(own.settings());
+      for (Map.Entry<String, Receiver> host : hosts.entrySet()) {
+        requireSame(host.getKey(), wanted, host.getValue().check(bundle));
+      }
+      if (own.isRunning()) {
+        own.requireUsable();
+        if (own.update()) {
+          steps.accept("restarted " + AgentUnit.UNIT + " on this machine");
         }
       }
-    }
-    return new Bundle(settings.toString(), text, beside);
-  }
-
-  /**
-   * Waits until that machine's agent has stored its files, which shows that it has the key and can
-   * write. Returns at once if it keeps none.
-   */
-  static void awaitKeptFiles(AgentConfig config, String hostName)
-      throws IOException, InterruptedException {
-    for (ClusterSettings cluster :
-        config.clusters().stream().filter(one -> !one.files().isEmpty()).toList()) {
-      try (ObjectStore store = cluster.repository().open()) {
-        FileSets sets = new FileSets(store, cluster.repository().cipher());
-        BackupWait.poll(
-            () -> sets.at(hostName, Instant.MAX).isPresent(),
-            "the agent on " + hostName + " is installed, but has written nothing",
-            AgentService.START_TIMEOUT);
+      for (Map.Entry<String, Receiver> host : hosts.entrySet()) {
+        started.put(host.getKey(), true); // An installation that fails must be undone too.
+        started.put(host.getKey(), host.getValue().install());
       }
-    }
-  }
-
-  /**
-   * Takes what {@link #send} offers, checks that the cluster answers, and starts the agent.
-   *
-   * @param installation which member, if the machine has several
-   */
-  static void receive(Machine machine, Optional<String> installation, Bundle bundle)
-      throws IOException, InterruptedException {
-    Path settings = machine.resolve(bundle.path());
-    AgentUnit unit = AgentUnit.of(machine, settings);
-    boolean installed = Files.exists(settings) && machine.find(AgentUnit.PATH).isPresent();
-    if (!installed) {
-      unit.requireInstallable();
-    }
-    PrivateFiles.createDirectories(DurableFiles.parent(settings));
-    boolean wasRunning = InstalledAgent.runningWith(machine, settings).isPresent();
-    Path variables = unit.environmentFile();
-    Optional<String> variablesBefore = textOf(variables);
-    List<Path> absent =
-        besideOf(settings, bundle).keySet().stream().filter(Files::notExists).toList();
-    try {
-      write(machine, installation, bundle);
     } catch (LodestoneException e) {
-      for (Path file : absent) {
-        Files.deleteIfExists(file);
-      }
-      if (variablesBefore.isPresent()) {
-        DurableFiles.replace(variables, variablesBefore.get(), BackupSetup.OWNER_ONLY);
-      }
-      throw e;
+      throw new LodestoneException(
+              e.getMessage() + "; " + undo(Maps.filterKeys(hosts, started::containsKey)),
+              e.hint(),
+              e)
+          .remediedBy(e.remedies().toArray(Remedy[]::new));
     }
-    if (wasRunning && !variablesBefore.equals(textOf(variables))) {
-      SystemdService.restartIfActive(machine, AgentUnit.UNIT);
-    } else if (wasRunning) {
-      InstalledAgent.find(machine).orElseThrow().reload();
+    for (Receiver host : hosts.values()) {
+      host.commit();
     }
-    if (installed) {
-      new SystemdService(AgentUnit.UNIT, Optional.empty(), true).enableAndStart(machine);
-    } else {
-      new AgentInstaller(unit).install();
+    return started;
+  }
+
+  private static void requireSame(String host, Trial wanted, Trial found) {
+    if (!found.build().equals(wanted.build())) {
+      throw new LodestoneException(
+              host + " has Lodestone " + found.build() + ", but this is " + wanted.build(),
+              "install this build there")
+          .remediedBy(RecoveryRemedy.COPY_PROGRAM);
+    }
+    if (!found.keys().equals(wanted.keys())) {
+      throw new LodestoneException(
+          host + " would encrypt with another key than this machine",
+          "copy the keyset there yourself, or keep it beside the settings");
     }
   }
 
-  /** Existing settings and variables may only get further clusters and variables. */
-  private static void write(Machine machine, Optional<String> installation, Bundle bundle)
-      throws IOException, InterruptedException {
-    Path settings = machine.resolve(bundle.path());
-    try (SettingsEdit edit = SettingsEdit.of(settings, bundle.settings())) {
-      Path untried = edit.untried();
-      String own = withOwnCertificates(untried, machine, installation);
-      DurableFiles.replace(untried, own, BackupSetup.OWNER_ONLY);
-      for (Map.Entry<Path, String> file : besideOf(settings, bundle).entrySet()) {
-        if (file.getKey().endsWith(AgentUnit.ENVIRONMENT)
-            && textOf(file.getKey()).filter(file.getValue()::startsWith).isPresent()) {
-          DurableFiles.replace(file.getKey(), file.getValue(), BackupSetup.OWNER_ONLY);
-        }
-        create(file.getKey(), file.getValue());
-      }
-      requireReachable(untried, variablesBeside(untried));
-      if (Files.notExists(settings)) {
-        create(settings, withPresentEndpoints(untried));
-      } else if (!includesApartFromEndpoints(untried, settings)) {
-        throw differs(settings);
-      } else if (!includesApartFromEndpoints(settings, untried)) {
-        DurableFiles.replace(untried, withPresentEndpoints(untried), BackupSetup.OWNER_ONLY);
-        edit.replace();
+  /** Returns what has become of the machines. */
+  private static String undo(Map<String, Receiver> changed) throws InterruptedException {
+    List<String> failures = new ArrayList<>();
+    for (Map.Entry<String, Receiver> host : changed.entrySet()) {
+      try {
+        host.getValue().undo();
+      } catch (IOException | LodestoneException e) {
+        failures.add(host.getKey() + " may keep the change (" + FailureText.reason(e) + ")");
       }
     }
-  }
-
-  private static Map<Path, String> besideOf(Path settings, Bundle bundle) {
-    Map<Path, String> files = new TreeMap<>();
-    bundle
-        .beside()
-        .forEach(
-            (name, text) -> files.put(settings.resolveSibling(Path.of(name).getFileName()), text));
-    return files;
-  }
-
-  private static Optional<String> textOf(Path file) throws IOException {
-    return Files.exists(file) ? Optional.of(TextFile.read(file)) : Optional.empty();
-  }
-
-  private static boolean includesApartFromEndpoints(Path settings, Path part) {
-    try {
-      return withoutEndpoints(settings).includes(withoutEndpoints(part));
-    } catch (InvalidConfigException e) {
-      return false; // The offered settings were read before, so the installed ones are others.
-    }
-  }
-
-  private static SettingsWriter withoutEndpoints(Path file) {
-    SettingsWriter settings = SettingsWriter.of(file);
-    for (String name : AgentSettings.read(file).names()) {
-      settings = settings.withSource(name, source -> source.withEndpoints(List.of("any:1")));
-    }
-    return settings;
-  }
-
-  private static Map<String, String> variablesBeside(Path settings) {
-    return AgentVariables.beside(settings, System.getenv()).all();
-  }
-
-  /** Some installers name each member's certificate after its machine. */
-  private static String withOwnCertificates(
-      Path settings, Machine machine, Optional<String> installation)
-      throws IOException, InterruptedException {
-    SettingsWriter text = SettingsWriter.of(settings);
-    for (AgentSettings.Cluster cluster : AgentSettings.read(settings).clusters()) {
-      InstallationFinder finder = new InstallationFinder(machine).forCluster(cluster.endpoints());
-      for (Function<ClusterAccess.Tls, Optional<Path>> file : TLS_FILES) {
-        Optional<Path> absent =
-            file.apply(cluster.source().tls())
-                .filter(
-                    path ->
-                        machine.find(path.toString()).isEmpty()
-                            && !path.startsWith(DurableFiles.parent(settings)));
-        if (absent.isPresent()) {
-          Optional<Path> own = file.apply(ownFiles(machine, finder, installation));
-          text = text.withPath(absent.get(), own.orElse(absent.get()));
-        }
-      }
-      if (ClusterValues.etcdBinary(cluster).filter(Files::notExists).isPresent()
-          && usesExternalEtcd(machine, finder, installation)) {
-        text = text.withEtcdBinary(cluster.name(), Optional.empty());
-      }
-    }
-    return text.text();
-  }
-
-  /** A control plane without a member has the files with which its API server reaches etcd. */
-  private static ClusterAccess.Tls ownFiles(
-      Machine machine, InstallationFinder finder, Optional<String> installation)
-      throws IOException, InterruptedException {
-    if (!usesExternalEtcd(machine, finder, installation)) {
-      return ClusterAccess.Tls.of(
-          LocalCluster.of(machine, finder.describe(installation)).member().tls());
-    }
-    List<String> command = API_SERVER.command(machine);
-    Function<String, Optional<Path>> file =
-        flag ->
-            command.stream()
-                .filter(word -> word.startsWith(flag))
-                .map(word -> machine.resolve(word.substring(flag.length())))
-                .findFirst();
-    return ClusterAccess.Tls.of(
-        file.apply("--etcd-cafile="),
-        file.apply("--etcd-certfile="),
-        file.apply("--etcd-keyfile="));
-  }
-
-  private static boolean usesExternalEtcd(
-      Machine machine, InstallationFinder finder, Optional<String> installation)
-      throws IOException, InterruptedException {
-    return !API_SERVER.command(machine).isEmpty()
-        && !finder.findMemberOrControlPlane(installation).hasMember();
-  }
-
-  /** Members may have come and gone since the sender's settings were written. */
-  private static String withPresentEndpoints(Path settings) throws IOException {
-    SettingsWriter text = SettingsWriter.of(settings);
-    for (AgentSettings.Cluster cluster : AgentSettings.read(settings).clusters()) {
-      ClientOptions source = ClusterValues.source(cluster, variablesBeside(settings));
-      List<Endpoint> present = new PresentEndpoints(source).find();
-      if (!Set.copyOf(present).equals(Set.copyOf(source.endpoints()))) {
-        List<String> urls = present.stream().map(Endpoint::toString).toList();
-        text = text.withSource(cluster.name(), old -> old.withEndpoints(urls));
-      }
-    }
-    return text.text();
-  }
-
-  /** Fails unless all clusters of these settings can be reached from this machine. */
-  static void requireReachable(Path settings, Map<String, String> variables) {
-    AgentSettings.read(settings)
-        .clusters()
-        .forEach(cluster -> requireReachable(cluster, variables));
-  }
-
-  static void requireReachable(AgentSettings.Cluster cluster, Map<String, String> variables) {
-    if (ObjectStores.folder(cluster.repository().address()).filter(Files::notExists).isPresent()) {
-      throw new InvalidConfigException(
-          "this machine has no " + cluster.repository().address(),
-          "mount the repository's folder on every machine");
-    }
-    try (EtcdConnection connection =
-        EtcdConnection.open(ClusterValues.source(cluster, variables))) {
-      long unused = connection.revision();
-    } catch (UnavailableException e) {
-      throw new UnavailableException(
-          "cluster " + cluster.name() + ": " + e.getMessage(),
-          e.hint() + ". An agent must reach all clusters of its settings",
-          e.neverSent(),
-          e);
-    }
-  }
-
-  private static void create(Path file, String text) throws IOException {
-    requireAbsentOrEqual(file, text);
-    if (Files.notExists(file)) {
-      DurableFiles.replace(file, text, BackupSetup.OWNER_ONLY);
-    }
-  }
-
-  static void requireAbsentOrEqual(Path file, String text) throws IOException {
-    if (Files.exists(file) && !TextFile.read(file).equals(text)) {
-      throw differs(file);
-    }
-  }
-
-  private static InvalidConfigException differs(Path file) {
-    return new InvalidConfigException(
-        "a different " + file + " already exists", "move it to a safe place");
+    return failures.isEmpty()
+        ? "the other machines are as they were"
+        : String.join(", and ", failures);
   }
 }

@@ -62,7 +62,10 @@ final class AgentInstall {
       }
     }
     for (Map.Entry<Path, String> file : bundle.filesBeside(settings).entrySet()) {
-      AgentDelivery.requireAbsentOrEqual(file.getKey(), file.getValue());
+      if (!OfferedSettings.textOf(file.getKey()).orElse(file.getValue()).equals(file.getValue())) {
+        throw new InvalidConfigException(
+            "a different " + file.getKey() + " already exists", "move it to a safe place");
+      }
     }
   }
 
@@ -85,7 +88,9 @@ final class AgentInstall {
             etcd);
     boolean repeated = Files.exists(settings);
     write(settings, text);
-    AgentDelivery.requireReachable(settings, bundle.variables());
+    AgentSettings.read(settings)
+        .clusters()
+        .forEach(cluster -> LocalAgent.requireReachable(cluster, bundle.variables()));
     new AgentInstaller(AgentUnit.of(machine, settings)).install();
     InstalledAgent agent = InstalledAgent.find(machine).orElseThrow();
     if (repeated) {

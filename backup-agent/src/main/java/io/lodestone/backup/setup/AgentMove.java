@@ -132,7 +132,7 @@ public final class AgentMove {
                         keyFile.orElse(old.key())))
             .toList();
     if (!sources.isEmpty()) {
-      edit(agent(), sources, AgentDelivery::requireReachable);
+      edit(agent(), sources, LocalAgent::requireReachable);
     }
   }
 

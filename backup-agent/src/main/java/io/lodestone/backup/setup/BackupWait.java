@@ -117,12 +117,15 @@ enum BackupWait {
 
   static void poll(Condition condition, String failure, Duration timeout)
       throws IOException, InterruptedException {
+    poll(condition, failure, "'journalctl -u " + AgentUnit.UNIT + "' there says why", timeout);
+  }
+
+  static void poll(Condition condition, String failure, String hint, Duration timeout)
+      throws IOException, InterruptedException {
     Stopwatch waited = Stopwatch.createStarted();
     while (!condition.holds()) {
       if (waited.elapsed().compareTo(timeout) > 0) {
-        throw new LodestoneException(
-            failure + " within " + timeout.toSeconds() + " s",
-            "'journalctl -u " + AgentUnit.UNIT + "' there says why");
+        throw new LodestoneException(failure + " within " + timeout.toSeconds() + " s", hint);
       }
       TimeUnit.MILLISECONDS.sleep(500);
     }

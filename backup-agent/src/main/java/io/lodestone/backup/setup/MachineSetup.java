@@ -14,6 +14,9 @@ import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.files.InstallationRecorder;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterAccess;
+import io.lodestone.client.ClusterLogin;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.access.AccessResolver;
@@ -26,6 +29,8 @@ import io.lodestone.restore.machine.platform.StartHook;
 import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.machine.units.InstalledAgent;
 import io.lodestone.restore.settings.AgentSettings;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.tls.SecretSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -60,7 +65,8 @@ public record MachineSetup(
   /**
    * The machines that get the same agent.
    *
-   * @param commands prepares them, and returns for each a command that calls {@link #receive} there
+   * @param commands prepares them, and returns for each a command that serves {@link #receiver}
+   *     there
    */
   public record OtherHosts(
       List<String> names, Operation.Action<Map<String, List<String>>> commands) {}
@@ -142,15 +148,56 @@ public record MachineSetup(
    * settings. It may be repeated.
    *
    * @param wanted must agree with the settings; empty to take them as they are
+   * @param login its password, if it has one, replaces the saved one
    */
   public Operation<Plan, Done> finishing(
-      Optional<BackupSetup> wanted, boolean service, OtherHosts others) {
-    return new Steps(machines(others), () -> finish(wanted, service, others));
+      Optional<BackupSetup> wanted, ClusterLogin login, boolean service, OtherHosts others) {
+    return new Steps(
+        machines(others),
+        () -> {
+          savePassword(login);
+          return finish(wanted, service, others);
+        });
   }
 
-  /** Returns the one that adds automatic repair, or other machines, to existing settings. */
-  public Operation<Plan, Done> extending(OtherHosts others) {
-    return new Steps(machines(others), () -> extend(others));
+  /**
+   * Returns the one that adds automatic repair to existing settings, or gives them to other
+   * machines.
+   */
+  public Operation<Plan, Done> extending(ClusterLogin login, OtherHosts others) {
+    return new Steps(
+        machines(others),
+        () -> {
+          savePassword(login);
+          return extend(others);
+        });
+  }
+
+  /** Changes nothing unless the cluster accepts the password. */
+  private void savePassword(ClusterLogin given) throws IOException {
+    if (given.password().isEmpty()) {
+      return;
+    }
+    Map<String, String> variables = agentVariables();
+    ClusterAccess saved = AgentSettings.read(settings).cluster(Optional.of(cluster)).source();
+    ClusterLogin login = given.or(saved.login());
+    String password = given.password().get().open(variables).value();
+    boolean isSameUser = login.user().equals(saved.login().user());
+    Optional<SecretSource> place = saved.login().password().filter(any -> isSameUser);
+    if (place.isPresent() && place.get().open(variables).value().equals(password)) {
+      return;
+    }
+    if (!(place.orElse(null) instanceof SecretSource.InFile file)) {
+      throw new InvalidConfigException(
+          settings + " has no password-file for this user of cluster " + cluster,
+          "change the login in that file, and run this without a password");
+    }
+    try (EtcdConnection connection =
+        EtcdConnection.open(saved.withLogin(login).toClientOptions(variables))) {
+      long unused = connection.revision();
+    }
+    SettingsEdit.write(file.file(), password);
+    steps.accept("saved the new password in " + file.file());
   }
 
   private List<Target> machines(OtherHosts others) {
@@ -284,20 +331,19 @@ public record MachineSetup(
     return hook;
   }
 
-  /** Sets this machine up as one of the {@link OtherHosts}, and returns its name. */
-  public String receive(AgentDelivery.Bundle bundle) throws IOException, InterruptedException {
-    AgentDelivery.receive(machine, installation, bundle);
-    if (autoRepair) {
-      // The machine's first files must come from its agent, since they show that it works.
-      AgentDelivery.awaitKeptFiles(
-          new AgentConfigFile(settings, agentVariables()).read(), machine.hostName());
-      // The sending machine reports the repair, or this failure.
-      List<Shortfall> undone = install(prepareRepair());
-      if (!undone.isEmpty()) {
-        throw new LodestoneException(undone.get(0).description(), undone.get(0).hint());
-      }
+  /** Returns this machine as one of the {@link OtherHosts}. */
+  public AgentDelivery.Receiver receiver() {
+    return new AgentUpdate(machine, installation, () -> autoRepair ? installRepair() : List.of());
+  }
+
+  /** The sending machine reports the repair, or this failure. */
+  private StartHook installRepair() throws IOException, InterruptedException {
+    StartHook hook = prepareRepair();
+    List<Shortfall> undone = install(hook);
+    if (!undone.isEmpty()) {
+      throw new LodestoneException(undone.get(0).description(), undone.get(0).hint());
     }
-    return machine.hostName();
+    return hook;
   }
 
   /** Call this last, so that the reminder stands apart at the end. */
@@ -369,13 +415,16 @@ public record MachineSetup(
   }
 
   private void startOn(OtherHosts others) throws IOException, InterruptedException {
-    for (Map.Entry<String, List<String>> host : others.commands().perform().entrySet()) {
-      String hostName = AgentDelivery.send(settings, host.getKey(), host.getValue());
-      AgentDelivery.awaitKeptFiles(
-          new AgentConfigFile(settings, agentVariables()).read(), hostName);
-      String repair = autoRepair ? ", and installed automatic repair" : "";
-      steps.accept(host.getKey() + ": started " + AgentUnit.UNIT + repair);
+    if (others.names().isEmpty()) {
+      return;
     }
+    LocalAgent own = new LocalAgent(machine, settings, environment);
+    String repair = autoRepair ? ", and installed automatic repair" : "";
+    AgentDelivery.send(own, others.commands().perform(), steps)
+        .forEach(
+            (host, started) ->
+                steps.accept(
+                    host + (started ? ": started " : ": checked ") + AgentUnit.UNIT + repair));
   }
 
   @Override

@@ -23,6 +23,17 @@ record SettingsEdit(Path file, Path untried) implements Closeable {
     return new SettingsEdit(file, untried);
   }
 
+  /** Creates or replaces one of the agent's files in one step. */
+  static void write(Path file, String text) throws IOException {
+    try (SettingsEdit edit = of(file, text)) {
+      if (Files.exists(file)) {
+        edit.replace();
+      } else {
+        edit.create();
+      }
+    }
+  }
+
   /** Fails if there are settings already. */
   void create() throws IOException {
     DurableFiles.publish(untried, file);

@@ -5,6 +5,7 @@ import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.restore.access.AgentVariables;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.revisions.files.DurableFiles;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
 /** A machine in a folder. Its systemctl starts, reloads and stops a real agent in this process. */
@@ -25,6 +27,7 @@ final class AgentMachine implements AutoCloseable {
   final Machine machine;
   final Path settings;
   final AgentMove move;
+  final AtomicInteger starts = new AtomicInteger();
 
   private final ScheduledExecutorService systemd = Executors.newSingleThreadScheduledExecutor();
   private volatile Optional<AgentDaemon> daemon = Optional.empty();
@@ -40,7 +43,8 @@ final class AgentMachine implements AutoCloseable {
         #!/bin/sh
         cd "${0%/*}/../../run"
         case $1 in
-          is-enabled) exec test -e enabled ;;
+          is-enabled) test -e enabled && echo enabled; exit ;;
+          is-active) test -e active && echo active; exit ;;
           disable) exec rm -f enabled ;;
           enable) touch enabled ;;
         esac
@@ -67,13 +71,18 @@ final class AgentMachine implements AutoCloseable {
     try {
       if (Files.exists(request)) {
         String verb = Files.readString(request).strip();
-        if (verb.equals("enable") && daemon.isEmpty()) {
-          daemon = Optional.of(AgentDaemon.start(new AgentConfigFile(settings, Map.of())));
-        } else if (verb.equals("try-reload-or-restart") && daemon.isPresent()) {
-          daemon.get().reload();
-        } else if (verb.equals("stop")) {
+        if (verb.equals("stop") || verb.equals("restart")) {
           daemon.ifPresent(AgentDaemon::close);
           daemon = Optional.empty();
+          Files.deleteIfExists(machine.resolve("/run/active"));
+        }
+        if ((verb.equals("enable") || verb.equals("restart")) && daemon.isEmpty()) {
+          starts.incrementAndGet();
+          write("/run/active", "");
+          Map<String, String> variables = AgentVariables.beside(settings, Map.of()).all();
+          daemon = Optional.of(AgentDaemon.start(new AgentConfigFile(settings, variables)));
+        } else if (verb.equals("try-reload-or-restart") && daemon.isPresent()) {
+          daemon.get().reload();
         }
         Files.delete(request);
       }

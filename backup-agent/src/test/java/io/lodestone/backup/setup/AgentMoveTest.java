@@ -231,10 +231,14 @@ final class AgentMoveTest {
             command: [kube-apiserver, '--etcd-servers=https://etcd1:2379', --etcd-cafile=/pki/ca.crt, --etcd-certfile=/pki/client.crt, --etcd-keyfile=/pki/client.key]
         """);
 
-    AgentDelivery.receive(
-        fresh.machine,
-        Optional.empty(),
-        new AgentDelivery.Bundle(AgentUnit.SETTINGS, Files.readString(old.settings), Map.of()));
+    try (AgentUpdate update = new AgentUpdate(fresh.machine, Optional.empty(), List::of)) {
+      String settings = Files.readString(old.settings);
+      assertThat(
+              update.check(new AgentDelivery.Bundle(AgentUnit.SETTINGS, settings, Map.of())).keys())
+          .containsKey("shop");
+      assertThat(update.install()).isTrue();
+      update.commit();
+    }
 
     assertThat(fresh.settings)
         .content()

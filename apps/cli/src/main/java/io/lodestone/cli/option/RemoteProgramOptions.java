@@ -27,7 +27,7 @@ public final class RemoteProgramOptions {
 
   /**
    * Returns, by host, the command that runs this program there. Copies the program first if the
-   * machine has none, or the user has asked for that.
+   * machine has no installation of its own, or the user has asked for that.
    */
   public Map<String, List<String>> prepare(
       CommandSpec command, List<String> hosts, String arguments)
@@ -35,7 +35,7 @@ public final class RemoteProgramOptions {
     Map<String, List<String>> commands = new LinkedHashMap<>();
     for (String host : hosts) {
       RemoteProgram program = ssh.programOn(host);
-      if (copies || needsFirstCopy(program)) {
+      if (copies || dependsOnCopies(program)) {
         program =
             program.withBuild(
                 command.root().version()[0],
@@ -46,7 +46,7 @@ public final class RemoteProgramOptions {
     return commands;
   }
 
-  private boolean needsFirstCopy(RemoteProgram program) throws IOException, InterruptedException {
+  private boolean dependsOnCopies(RemoteProgram program) throws IOException, InterruptedException {
     return !ssh.hasRemoteCommand()
         && RemoteProgram.installedFolder().isPresent()
         && !program.isInstalled();

@@ -13,6 +13,7 @@ import io.lodestone.backup.setup.AgentDelivery;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.setup.LocalCluster;
 import io.lodestone.backup.setup.MachineSetup;
+import io.lodestone.cli.option.ClusterChoice;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
@@ -27,6 +28,7 @@ import io.lodestone.cli.process.Ending;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.run.Runner;
 import io.lodestone.client.ClusterAccess;
+import io.lodestone.client.ClusterLogin;
 import io.lodestone.operator.client.StatefulSetSetup;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.StorageBackends;
@@ -175,7 +177,7 @@ public final class InitCommand implements Callable<Ending> {
       preprocessor = CommaList.class,
       paramLabel = "[USER@]HOST",
       description =
-          "also start the agent on these machines, over ssh; implies --service. If this machine has settings already, they get those")
+          "also start the agent on these machines, over ssh; implies --service. If this machine has settings already, all of them are updated to those and to this build, or none")
   private List<String> hosts = List.of();
 
   @Option(names = "--serve", hidden = true, description = "receive the settings sent by --hosts")
@@ -204,7 +206,7 @@ public final class InitCommand implements Callable<Ending> {
     Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
     if (serve) {
       AgentDelivery.serve(
-          machines(file, location)::receive,
+          machines(file, location).receiver(),
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
           command.commandLine().getOut());
       return Ending.COMPLETE;
@@ -215,23 +217,28 @@ public final class InitCommand implements Callable<Ending> {
     service |= !hosts.isEmpty();
 
     boolean isNamed = command.commandLine().getParseResult().hasMatchedOption("--cluster");
-    if (autoRepair && Files.exists(file) && !isNamed) {
+    if ((autoRepair || !hosts.isEmpty()) && Files.exists(file) && !isNamed) {
       List<String> names = AgentSettings.read(file).names();
       name = names.size() == 1 ? names.get(0) : name;
     }
     boolean adds =
         isNamed && Files.isRegularFile(file) && !AgentSettings.read(file).names().contains(name);
+    ClusterLogin login =
+        ClusterChoice.withPasswordVariable(cluster.given().login(), location.environment());
     boolean extending = !hosts.isEmpty() || (autoRepair && !service);
     if (extending && !(adds && repository.isPresent()) && hasSettingsForRepository(file)) {
-      say("using " + file + " as it is; options that describe the backup are ignored");
+      say(
+          "using "
+              + file
+              + " as it is; options that describe the backup are ignored, except for a new password");
       MachineSetup machines = machines(file, location);
       // That repeats the first command, which may have ended before it started the agent here.
       boolean repeats = repository.isPresent() && service && machines.isMadeForService();
       return Runner.of(command)
           .run(
               repeats
-                  ? machines.finishing(Optional.empty(), true, otherHosts(file))
-                  : machines.extending(otherHosts(file)),
+                  ? machines.finishing(Optional.empty(), login, true, otherHosts(file))
+                  : machines.extending(login, otherHosts(file)),
               (plan, outcome) -> {
                 Report report = new Report().fact("settings", file).fact("hosts", hosts);
                 output.print(report.shortfalls(outcome.shortfalls()));
@@ -269,7 +276,7 @@ public final class InitCommand implements Callable<Ending> {
       return Runner.of(command)
           .run(
               isRepeated
-                  ? machines.finishing(Optional.of(setup), service, otherHosts(file))
+                  ? machines.finishing(Optional.of(setup), login, service, otherHosts(file))
                   : machines.creating(setup, service, otherHosts(file)),
               (plan, outcome) -> {
                 endBar();

@@ -1,5 +1,7 @@
 package io.lodestone.restore.machine.ssh;
 
+import static io.lodestone.restore.machine.ssh.ProgramCopies.HOME;
+
 import com.google.common.hash.Hashing;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.ShellWords;
@@ -8,6 +10,7 @@ import io.lodestone.restore.root.RootPrograms;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -26,9 +29,6 @@ import java.util.stream.Stream;
  *     lodestone}
  */
 public record RemoteProgram(String host, List<String> ssh, String program) {
-  /** Where the packages install it. Their class cache is valid only there. */
-  private static final String HOME = "/opt/lodestone";
-
   private static final int SSH_FAILED = 255;
   private static final int SUDO_REFUSED = 77;
 
@@ -54,24 +54,22 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
           new Compression("zstd -q -T0 --long", "zstd -qd"), new Compression("gzip -1", "gzip -d"));
 
   /**
-   * Unpacks with the filter $3 into $1, or into $2 if that is taken. The copy gets its name only
-   * once it has run.
+   * Unpacks with the filter $3 into $2, and makes $1 a link to it unless that is taken. The copy
+   * gets its name only once it has run.
    */
   private static final String UNPACK =
       """
       umask 022
-      decompress=$3
-      [ -e "$1" ] || [ -L "$1" ] && shift
       mkdir -p /opt
       partial=$(mktemp -d /opt/.lodestone.XXXXXX)
       trap 'rm -rf "$partial"' EXIT
-      $decompress | tar -xof - -C "$partial"
+      $3 | tar -xof - -C "$partial"
       LODESTONE_CLASS_CACHE=if-made "$partial/lodestone" --version >/dev/null
       chmod 755 "$partial"
       sync -f "$partial"
-      mv -T "$partial" "$1"
+      [ -e "$1" ] || ln -sfn "${2##*/}" "$1"
       command -v lodestone >/dev/null || [ ! -w /usr/bin ] || ln -sf "$1/lodestone" /usr/bin/lodestone
-      echo "$1"
+      mv -T "$partial" "$2"
       """;
 
   /** Finds the program in the usual places, and uses sudo unless the login is root. */
@@ -91,9 +89,13 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
     }
   }
 
-  /** Returns whether the machine has any build of Lodestone in the usual places. */
+  /**
+   * Returns whether the machine has a Lodestone in the usual places that is not one of our copies.
+   */
   public boolean isInstalled() throws IOException, InterruptedException {
-    String test = FIND + " lodestone && echo installed";
+    String test =
+        "found=$(%s lodestone) && case $(readlink -f \"$found\") in %s*) ;; *) echo installed; esac"
+            .formatted(FIND, ProgramCopies.PREFIX);
     return output(shell("sh -c " + ShellWords.quote(test))).contains("installed");
   }
 
@@ -128,8 +130,7 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
     List<String> jars =
         exact ? List.of() : output(List.of("sh", "-c", checksumsIn(ownFolder().toString())));
     String beside =
-        HOME
-            + "-copy-"
+        ProgramCopies.PREFIX
             + Hashing.sha256()
                 .hashString(version + jars, StandardCharsets.UTF_8)
                 .toString()
@@ -145,7 +146,8 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
       }
     }
     steps.accept(host + ": copying " + version);
-    return in(copy(beside));
+    copyTo(beside);
+    return in(beside);
   }
 
   /** Returns the words before the program's name, such as sudo. */
@@ -204,7 +206,7 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
     return new Compression("cat", "cat");
   }
 
-  private String copy(String beside) throws IOException, InterruptedException {
+  private void copyTo(String beside) throws IOException, InterruptedException {
     Path own = ownFolder();
     // People keep keys and snapshots in the folder of an unpacked archive, and those must not
     // travel.
@@ -232,13 +234,12 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
                             + " "
                             + ShellWords.quote(compression.unpack())))));
     try {
-      List<String> lines = pipe.get(2).inputReader(StandardCharsets.UTF_8).lines().toList();
+      pipe.get(2).getInputStream().transferTo(OutputStream.nullOutputStream());
       if (pipe.get(2).waitFor() != 0 || pipe.get(1).waitFor() != 0 || pipe.get(0).waitFor() != 0) {
         throw new LodestoneException(
             "cannot copy Lodestone to " + host + "; see the messages above",
             "install the package for its platform there");
       }
-      return lines.contains(beside) ? beside : HOME;
     } finally {
       pipe.forEach(Process::destroy);
     }

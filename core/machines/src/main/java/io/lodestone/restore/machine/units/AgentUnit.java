@@ -66,7 +66,9 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
   public void writeAndStart() throws IOException, InterruptedException {
     requireInstallable();
     installSandbox();
-    writeReadable(file(), text());
+    if (!machine.text(PATH).equals(Optional.of(text()))) {
+      writeReadable(file(), text());
+    }
     new SystemdService(UNIT, Optional.empty(), true).enableAndStart(machine);
   }
 
@@ -140,13 +142,16 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
     return machine.resolve(PATH);
   }
 
-  /** Also accepts a unit that names another Java, or the launcher's real folder. */
+  /** Whether a setup has written the unit, but for another installation of Lodestone. */
+  public boolean runsOtherProgram() throws IOException {
+    String installed = machine.text(PATH).orElse("");
+    return isOwn(installed) && !installed.contains(stableLauncher());
+  }
+
+  /** Also accepts a unit that names another Java, or another installation of Lodestone. */
   private boolean isOwn(String installed) throws IOException {
-    String java = "(?m)^Environment=\"JAVA_HOME=.*";
-    return installed
-        .replace(argument(launcher), stableLauncher())
-        .replaceAll(java, "")
-        .equals(text().replaceAll(java, ""));
+    String paths = "(?m)^Environment=\"JAVA_HOME=.*|^ExecStart=\"[^\"]*\"";
+    return installed.replaceAll(paths, "").equals(text().replaceAll(paths, ""));
   }
 
   /** Returns the launcher as a word of a unit's command. */
