@@ -11,6 +11,7 @@ import io.lodestone.backup.SourceKeyReader;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.backup.notify.Receivers;
@@ -298,6 +299,15 @@ public final class BackupSetup {
     for (AgentSettings.Cluster other : settings.clusters()) {
       if (other.name().equals(name)) {
         requireNoSettings(file);
+      }
+      if (keyset.filter(address -> address.startsWith("env:")).isPresent()
+          && ClusterValues.keptFiles(other)
+              .contains(file.resolveSibling(AgentUnit.ENVIRONMENT).toString())) {
+        throw new InvalidConfigException(
+            "the backup of cluster "
+                + other.name()
+                + " keeps the agent's variables, so it would get this keyset",
+            "give the keyset as a file");
       }
       if (urls.matches(other, variables())) {
         throw new InvalidConfigException(

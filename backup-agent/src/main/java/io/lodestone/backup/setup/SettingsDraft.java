@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,10 @@ record SettingsDraft(
     Map<String, String> urls,
     Optional<Path> command,
     Optional<Path> etcdBinary) {
+  /** Such a secret is in {@code agent.env}, so another cluster's backup must not keep that. */
+  private static final Pattern SECRET_IN_VARIABLE =
+      Pattern.compile("(?m)^[^#\\n]*(-env[\"']?:|keyset[\"']?: *[\"']?env:)");
+
   /** Where a secret of a cluster is kept, beside its settings. */
   static Path secretFile(Path settings, String cluster, String secret) {
     return settings.resolveSibling(cluster + "." + secret);
@@ -88,17 +93,17 @@ record SettingsDraft(
           "choose another name for this one");
     }
     boolean keepsSettings =
-        keepsAgent && existing.clusters().stream().noneMatch(this::omitsSettings);
+        keepsAgent
+            && !SECRET_IN_VARIABLE.matcher(existing.text()).find()
+            && existing.clusters().stream().noneMatch(this::omitsSettings);
     return new SettingsWriter(existing)
         .withCluster(name, entry(keepsSettings ? agentFiles() : List.of()))
         .text();
   }
 
-  /** A keyset in a variable is in the agent's files, so no backup may keep those. */
   private boolean omitsSettings(AgentSettings.Cluster other) {
     List<String> kept = ClusterValues.keptFiles(other);
-    return !kept.contains(file.toString())
-        && (!kept.isEmpty() || other.keyset().filter(keys -> keys.startsWith("env:")).isPresent());
+    return !kept.isEmpty() && !kept.contains(file.toString());
   }
 
   private List<Path> agentFiles() {

@@ -23,6 +23,7 @@ import io.lodestone.restore.machine.find.InstallationFinder;
 import io.lodestone.restore.machine.find.InstallationRecords;
 import io.lodestone.restore.machine.kept.FileReferences;
 import io.lodestone.restore.machine.kept.FileRestore;
+import io.lodestone.restore.machine.kept.NeededFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -99,6 +100,37 @@ final class FileKeeperTest {
     try (Stream<Path> files = Files.list(folder.resolve("backup/files/cp1"))) {
       return files.filter(file -> !file.endsWith("checked.json")).sorted().toList();
     }
+  }
+
+  @Test
+  void neitherKeepsNorNeedsSecretsOfOtherCluster() throws IOException {
+    String settings = "/etc/lodestone/agent.yaml";
+    String own = "/etc/lodestone/shop.password";
+    write(CA, "key");
+    write(own, "ours");
+    write("/etc/lodestone/small.password", "theirs");
+    write(
+        settings,
+        """
+        clusters:
+          shop:
+            source: {endpoints: [10.0.0.1:2379], password-file: /etc/lodestone/shop.password}
+          small:
+            source: {endpoints: [10.0.1.1:2379], password-file: /etc/lodestone/small.password}
+        """);
+    write(
+        "/etc/systemd/system/lodestone-repair-etcd.service",
+        "[Service]\nExecStart=/opt/lodestone/lodestone recover --if-needed --cluster shop\n");
+    endpoints = List.of(Endpoint.parse("10.0.0.1:2379"));
+
+    keep(new FileSelection(true, List.of(Path.of(settings), Path.of(own))));
+
+    List<KeptFile> kept = sets("backup", KEYSET).at("cp1", now).orElseThrow().files();
+    assertThat(UsedFilesNote.in(kept, UsedFilesNote.AGENT_PATH).files())
+        .containsExactly(settings, own);
+    assertThat(keptAt(now)).doesNotContainValue("theirs");
+    Machine bare = new Machine(folder.resolve("bare"), "cp1", Optional.empty());
+    assertThat(new NeededFiles(bare, kept).shortfalls()).isEmpty();
   }
 
   @Test

@@ -113,7 +113,7 @@ final class InitCommandTest {
           .hasSize(2)
           .satisfies(entries -> assertThat(entries[0]).doesNotContain("small.password"));
       assertThat(machine.run("lodestone status"))
-          .contains("default: can be restored", "small: can be restored");
+          .contains("default: can be restored", "recovery: ready", "small: can be restored");
     }
   }
 

@@ -3,6 +3,7 @@ package io.lodestone.restore.machine.kept;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.files.UsedFilesNote;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.os.NamedPaths;
 import io.lodestone.restore.machine.platform.ClusterAddresses;
 import io.lodestone.restore.machine.units.AgentUnit;
@@ -11,12 +12,15 @@ import io.lodestone.restore.machine.units.StartFiles;
 import io.lodestone.restore.machine.units.UnitFile;
 import io.lodestone.restore.settings.AgentSettings;
 import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.YamlFile;
+import io.lodestone.settings.YamlText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +40,7 @@ public final class AgentFiles {
 
   /**
    * Returns the files that the installed agent and repair of a cluster use, except for the keyset
-   * and for those that a recovery writes anew.
+   * and for those that a recovery writes anew. What only other clusters need is left out.
    */
   public static Set<String> usedOn(Machine machine, Collection<String> endpoints)
       throws IOException {
@@ -45,9 +49,11 @@ public final class AgentFiles {
       String settings =
           InstalledAgent.namedSettings(unit).map(Path::toString).orElse(AgentUnit.SETTINGS);
       String text = machine.text(settings).orElse("");
-      if (clustersIn(Path.of(settings), text).stream().anyMatch(one -> isAt(one, endpoints))) {
+      List<AgentSettings.Cluster> own =
+          clustersIn(Path.of(settings), text).stream().filter(one -> isAt(one, endpoints)).toList();
+      if (!own.isEmpty() && servesAny(unit, own)) {
         used.add(settings);
-        NamedPaths.inText(text).forEach(named -> used.add(named.path()));
+        own.forEach(cluster -> used.addAll(namedBy(cluster)));
         used.addAll(unit.environmentFiles());
         unit.files().stream()
             .filter(path -> path.startsWith(UnitFile.FOLDER))
@@ -57,6 +63,23 @@ public final class AgentFiles {
     }
     used.removeIf(path -> !StartFiles.isLasting(machine, path));
     return used;
+  }
+
+  /** The unit of a repair names its cluster, and that of the agent serves all. */
+  private static boolean servesAny(UnitFile unit, List<AgentSettings.Cluster> clusters) {
+    Optional<String> named = EtcdSettings.flags(unit.command()).get("cluster");
+    return named.isEmpty() || clusters.stream().anyMatch(one -> one.name().equals(named.get()));
+  }
+
+  /** Returns the files of a cluster's secrets, with those of the defaults. */
+  static List<String> namedBy(AgentSettings.Cluster cluster) {
+    AgentSettings settings = cluster.settings();
+    Map<String, Object> root =
+        YamlText.group(new YamlFile(settings.file()).valuesOf(settings.text()));
+    Map<String, Object> clusters = YamlText.group(root.get("clusters"));
+    clusters.keySet().retainAll(Set.of(cluster.name()));
+    root.put("clusters", clusters);
+    return NamedPaths.inText(YamlText.of(root)).stream().map(NamedPaths.Reference::path).toList();
   }
 
   private static List<UnitFile> installedUnits(Machine machine) throws IOException {

@@ -50,8 +50,22 @@ public record NeededFiles(Machine machine, List<KeptFile> kept, List<String> ofM
   /** Returns the files that the settings name, and without which something does not start. */
   public Set<String> named() {
     Set<String> paths = new TreeSet<>(ofMember);
-    paths.addAll(FileReferences.required(kept));
+    paths.addAll(FileReferences.required(withoutNotedSettings()));
     return paths;
+  }
+
+  /**
+   * An agent's settings also name the secrets of other clusters. If its note has the settings, that
+   * tells which files this cluster needs.
+   */
+  private List<KeptFile> withoutNotedSettings() {
+    List<String> noted = UsedFilesNote.in(kept, UsedFilesNote.AGENT_PATH).files();
+    return kept.stream()
+        .filter(
+            file ->
+                !noted.contains(file.path())
+                    || AgentFiles.clustersIn(Path.of(file.path()), file.text()).size() < 2)
+        .toList();
   }
 
   /** Returns those, and all others that were in use. */
@@ -65,7 +79,8 @@ public record NeededFiles(Machine machine, List<KeptFile> kept, List<String> ofM
   /** Returns the settings and secrets that the backup agent and the repair would lack. */
   public List<String> lackedByAgent() {
     Set<String> paths = new TreeSet<>(UsedFilesNote.in(kept, UsedFilesNote.AGENT_PATH).files());
-    FileReferences.required(AgentFiles.settingsIn(kept).stream().toList()).stream()
+    FileReferences.required(AgentFiles.settingsIn(withoutNotedSettings()).stream().toList())
+        .stream()
         .filter(AgentFiles::includes)
         .forEach(paths::add);
     paths.removeIf(KeptUnits::isDropIn);
