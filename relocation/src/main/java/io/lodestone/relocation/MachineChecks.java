@@ -20,6 +20,7 @@ import io.lodestone.restore.machine.etcd.EtcdProgram;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,7 @@ final class MachineChecks {
       clients();
     }
     backup(agents);
+    otherBackups();
     repair(agents);
     for (String name : old.members().keySet()) {
       attempt("old members", name, host -> checks.addAll(host.checkRetirement(old.cluster())));
@@ -358,6 +360,25 @@ final class MachineChecks {
             "agents start on the new machines, and continue the same history; they get the settings and variables of "
                 + agents.get(0)
                 + ", in a standard unit"));
+  }
+
+  /** Only this cluster's backup moves, so the old machines may be all that another one has. */
+  private void otherBackups() throws IOException, InterruptedException {
+    Map<String, List<String>> hostsByCluster = new TreeMap<>();
+    for (String name : layout.oldHosts()) {
+      hosts
+          .ask(name, host -> host.otherClustersOfAgent(layout.allEndpoints()))
+          .forEach(
+              other -> hostsByCluster.computeIfAbsent(other, any -> new ArrayList<>()).add(name));
+    }
+    hostsByCluster.forEach(
+        (cluster, names) ->
+            checks.add(
+                Omissions.warning(
+                    "the backup of cluster " + cluster,
+                    "the agent on "
+                        + String.join(", ", names)
+                        + " goes on with it. Before you shut the old machines down, add that cluster to the new agents, with its repository and keyset, as docs/guides/backup-agent.md shows")));
   }
 
   private void attempt(String subject, String host, Hosts.Action check)

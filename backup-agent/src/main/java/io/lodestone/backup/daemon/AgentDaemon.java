@@ -44,14 +44,17 @@ public final class AgentDaemon implements AutoCloseable {
 
   private static final Duration KEY_RETRY = Duration.ofSeconds(5);
 
+  /** Each retry opens all keysets, which may call a key service. */
+  private static final Duration FILE_RETRY = Duration.ofSeconds(15);
+
   private final AgentConfigFile file;
   private final Clock clock;
   private final Instant started;
   private final AgentMetrics metrics;
   private final Schedules schedules;
   private final MachineMonitor monitor;
-  private final ScheduledExecutorService keyRetries =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-keys"));
+  private final ScheduledExecutorService retries =
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-retries"));
   private final Object lock = new Object();
 
   /** The clusters that start once their key service answers. */
@@ -88,9 +91,9 @@ public final class AgentDaemon implements AutoCloseable {
 
   /**
    * Starts a daemon, which works until it is closed. A cluster whose settings have a mistake is
-   * left out, and the log says why. Fails if no cluster is left, if the rest of the file has a
-   * mistake, or if the port cannot be opened. If a cluster or a repository cannot be reached, its
-   * worker tries again later.
+   * left out until that is gone, and the log says why. Fails if no cluster is left, if the rest of
+   * the file has a mistake, or if the port cannot be opened. If a cluster or a repository cannot be
+   * reached, its worker tries again later.
    */
   public static AgentDaemon start(AgentConfigFile file) {
     return start(
@@ -121,8 +124,8 @@ public final class AgentDaemon implements AutoCloseable {
       settings
           .refused()
           .ifPresent(e -> daemon.refuse(e, "skipping clusters with invalid settings"));
-      daemon.awaitKeys(settings.awaitingKeys());
       daemon.begin();
+      daemon.retryLeftOut(settings);
       daemon.monitor.start(machineTick);
       started = true;
       return daemon;
@@ -140,51 +143,55 @@ public final class AgentDaemon implements AutoCloseable {
         .log(consequence);
   }
 
-  private void awaitKeys(Map<String, String> reasons) {
+  /** On a replaced machine, a cluster's secrets come back only with that cluster's recovery. */
+  private void retryLeftOut(AgentConfigFile.Usable settings) {
+    Map<String, String> reasons = settings.awaitingKeys();
     synchronized (lock) {
       awaitingKeys.addAll(reasons.keySet());
       reasons.forEach((name, reason) -> metrics.add(name).failed(reason));
     }
     if (!reasons.isEmpty()) {
       LOG.atWarn().addKeyValue("clusters", reasons.keySet()).log("waiting for the key service");
-      PeriodicTasks.withFixedDelay(keyRetries, KEY_RETRY, this::startWithKeys);
+      PeriodicTasks.withFixedDelay(retries, KEY_RETRY, this::startLeftOut);
+    } else if (settings.refused().isPresent()) {
+      PeriodicTasks.withFixedDelay(retries, FILE_RETRY, this::startLeftOut);
     }
   }
 
-  /** Other changes of the file still wait for a reload. */
-  private void startWithKeys() {
+  /** Changes of the clusters that run still wait for a reload. */
+  private void startLeftOut() {
     AgentConfigFile.Usable settings;
     try {
       settings = file.readUsable();
     } catch (LodestoneException e) {
-      refuse(e, "still waiting for the key service");
+      refuse(e, "still leaving clusters out");
       return;
     }
     synchronized (lock) {
       for (ClusterSettings plan : settings.config().clusters()) {
-        if (awaitingKeys.remove(plan.name())) {
+        if (!retries.isShutdown() && !workers.containsKey(plan.name())) {
           config =
               new AgentConfig(
                   config.agentId(),
                   config.listen(),
                   config.spoolDirectory(),
                   Stream.concat(config.clusters().stream(), Stream.of(plan)).toList());
-          metrics.remove(plan.name());
+          if (awaitingKeys.remove(plan.name())) {
+            metrics.remove(plan.name());
+          }
           add(plan);
         }
       }
-      if (awaitingKeys.isEmpty()) {
-        keyRetries.shutdown();
+      if (settings.refused().isEmpty() && settings.awaitingKeys().isEmpty()) {
+        retries.shutdown();
+        metrics.configured();
       }
-    }
-    if (settings.refused().isEmpty()) {
-      metrics.configured();
     }
   }
 
   @GuardedBy("lock")
-  private void stopAwaitingKeys() {
-    keyRetries.shutdown();
+  private void stopRetrying() {
+    retries.shutdown();
     awaitingKeys.forEach(metrics::remove);
     awaitingKeys.clear();
   }
@@ -241,7 +248,7 @@ public final class AgentDaemon implements AutoCloseable {
 
   @GuardedBy("lock")
   private void apply(AgentConfig next) throws InterruptedException {
-    stopAwaitingKeys();
+    stopRetrying();
     AgentConfig before = config;
     config = next;
     if (!next.listen().equals(before.listen())) {
@@ -319,7 +326,7 @@ public final class AgentDaemon implements AutoCloseable {
   public void close() {
     monitor.close();
     synchronized (lock) {
-      stopAwaitingKeys();
+      stopRetrying();
       try {
         end(new ArrayList<>(workers.values()));
       } catch (InterruptedException e) {

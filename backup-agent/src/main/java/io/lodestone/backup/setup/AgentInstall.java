@@ -48,7 +48,7 @@ final class AgentInstall {
           || (present.isPresent() && Files.exists(present.get().settings()))) {
         throw new InvalidConfigException(
             machine.hostName() + " already has the settings of a backup agent",
-            "stop that agent, and move "
+            "let other machines' agents take over its clusters. Then stop it, and move "
                 + present.map(InstalledAgent::settings).orElse(settings)
                 + " and its secrets to a safe place");
       }

@@ -64,6 +64,15 @@ public final class AgentMove {
     return !entries(members).isEmpty();
   }
 
+  /** Returns the names of the agent's other clusters, which no migration of this one moves. */
+  public List<String> otherClusters(List<String> members) throws IOException, InterruptedException {
+    List<String> moved = entries(members).stream().map(AgentSettings.Cluster::name).toList();
+    return clusters().stream()
+        .map(AgentSettings.Cluster::name)
+        .filter(name -> !moved.contains(name))
+        .toList();
+  }
+
   /** Returns what {@link #install} needs. It has secrets, so it must not be logged or journaled. */
   public String export(List<String> members) throws IOException, InterruptedException {
     List<String> names = requireEntries(members);
@@ -212,9 +221,11 @@ public final class AgentMove {
 
   /** Disables the agent unless it has other clusters. Its settings and keyset stay. */
   public void retire(List<String> members) throws IOException, InterruptedException {
-    int moved = entries(members).size();
-    if (moved > 0 && moved == AgentSettings.read(agent().settings()).names().size()) {
-      new AgentInstall(machine).forget();
+    if (!backsUp(members)) {
+      return;
+    }
+    new AgentInstall(machine).forget();
+    if (otherClusters(members).isEmpty()) {
       DurableFiles.replace(retirement(agent()), "");
       agent().disableAndStop();
     }
@@ -240,17 +251,20 @@ public final class AgentMove {
     return agent.settings().resolveSibling(".retired-by-migration");
   }
 
-  private List<AgentSettings.Cluster> entries(List<String> members)
-      throws IOException, InterruptedException {
+  /** Returns none unless the agent is in use, or was until {@link #retire}. */
+  private List<AgentSettings.Cluster> clusters() throws IOException, InterruptedException {
     Optional<InstalledAgent> agent =
         InstalledAgent.find(machine).filter(one -> Files.exists(one.settings()));
-    if (agent.isEmpty() || !(Files.exists(retirement(agent.get())) || agent.get().isInUse())) {
-      return List.of();
-    }
-    Map<String, String> variables = ServiceEnvironment.of(agent.get());
-    return AgentSettings.read(agent.get().settings()).clusters().stream()
-        .filter(cluster -> MemberUrls.of(members).matches(cluster, variables))
-        .toList();
+    return agent.isPresent() && (Files.exists(retirement(agent.get())) || agent.get().isInUse())
+        ? AgentSettings.read(agent.get().settings()).clusters()
+        : List.of();
+  }
+
+  private List<AgentSettings.Cluster> entries(List<String> members)
+      throws IOException, InterruptedException {
+    List<AgentSettings.Cluster> all = clusters();
+    Map<String, String> variables = all.isEmpty() ? Map.of() : ServiceEnvironment.of(agent());
+    return all.stream().filter(one -> MemberUrls.of(members).matches(one, variables)).toList();
   }
 
   private List<String> requireEntries(List<String> members)

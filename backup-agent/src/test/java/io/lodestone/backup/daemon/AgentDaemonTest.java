@@ -387,6 +387,29 @@ class AgentDaemonTest {
   }
 
   @Test
+  void startsSkippedClusterOnceItsKeysetIsBack() throws Exception {
+    Path keyset = folder.resolve("two.keyset.json");
+    try (EtcdCluster one = start("3.5", "one");
+        EtcdCluster two = start("3.5", "two");
+        RunningDaemon agent =
+            new RunningDaemon(
+                folder,
+                "agent",
+                "clusters:",
+                "  one: " + cluster(one, ", accept: [lost-encryption]"),
+                "  two: {source: {endpoints: [%s]}, repository: {address: %s, keyset: %s}}"
+                    .formatted(two.endpoints().get(0), folder.resolve("other"), keyset))) {
+      assertThat(agent.metric("lodestone_agent_config_valid")).hasValue(0);
+
+      Files.writeString(keyset, Keyset.generate().toJson());
+
+      agent.awaitDurable("two", put(two, 5));
+      agent.awaitDurable("one", put(one, 5));
+      assertThat(agent.metric("lodestone_agent_config_valid")).hasValue(1);
+    }
+  }
+
+  @Test
   void settingsAreReadAgainAndAMistakeLeavesThoseFromBefore() throws Exception {
     try (EtcdCluster one = start("3.5", "one");
         EtcdCluster two = start("3.5", "two")) {

@@ -260,6 +260,7 @@ final class AgentMoveTest {
     fresh.move.uninstall();
     assertThat(fresh.settings).hasContent("mine");
     assertThat(old.move.backsUp(other)).isFalse();
+    assertThat(old.move.otherClusters(members)).isEmpty();
     assertThatThrownBy(() -> old.move.repoint(members, other, Optional.empty(), Optional.empty()))
         .isInstanceOf(LodestoneException.class);
     assertThat(old.settings).hasContent(original);
@@ -267,6 +268,7 @@ final class AgentMoveTest {
     Files.writeString(
         old.settings, original + "  bank: {source: {endpoints: '" + other.get(0) + "'}}\n");
     assertThat(old.move.export(members)).isEqualTo(bundle);
+    assertThat(old.move.otherClusters(members)).containsExactly("bank");
     old.move.retire(members);
     assertThat(old.runsAgent()).isTrue();
   }

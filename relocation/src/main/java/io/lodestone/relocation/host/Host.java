@@ -118,6 +118,8 @@ public interface Host extends Closeable {
 
   boolean hasAgent(List<String> members) throws IOException, InterruptedException;
 
+  List<String> otherClustersOfAgent(List<String> members) throws IOException, InterruptedException;
+
   String exportAgent(List<String> members) throws IOException, InterruptedException;
 
   void requireRoomForAgent(String bundle) throws IOException, InterruptedException;

@@ -311,6 +311,12 @@ public final class ThisMachine implements Host {
   }
 
   @Override
+  public List<String> otherClustersOfAgent(List<String> members)
+      throws IOException, InterruptedException {
+    return agent.otherClusters(members);
+  }
+
+  @Override
   public String exportAgent(List<String> members) throws IOException, InterruptedException {
     return agent.export(members);
   }

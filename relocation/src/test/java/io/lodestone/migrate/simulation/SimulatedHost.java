@@ -296,6 +296,11 @@ record SimulatedHost(ReplacementWorld world, SimulatedProcess process, String na
   }
 
   @Override
+  public List<String> otherClustersOfAgent(List<String> members) {
+    return List.of();
+  }
+
+  @Override
   public String exportAgent(List<String> members) {
     refuseUnless(hasAgent(members), "no agent backs up this cluster");
     return BACKUP;

@@ -230,6 +230,26 @@ final class MachinePreparationTest {
   }
 
   @Test
+  void bringsAgentBackWithoutSecretsOfOtherCluster() throws Exception {
+    keepMember();
+    keep(
+        AgentUnit.SETTINGS,
+        """
+        clusters:
+          default: {repository: /backups}
+          small: {source: {user: root, password-file: /etc/lodestone/small.password}}
+        """);
+    keep(UsedFilesNote.AGENT_PATH, "{\"files\":[\"/etc/lodestone/agent.yaml\"],\"tooLarge\":[]}");
+
+    assertThat(survey().missingFiles()).contains(AgentUnit.PATH);
+    assertThat(survey().warnings())
+        .filteredOn(text -> text.contains("small.password"))
+        .singleElement()
+        .asString()
+        .contains("cannot back up cluster small");
+  }
+
+  @Test
   void promisesNoAgentOrRepairWhoseSecretsAreNotKept() throws Exception {
     String repair = "/etc/systemd/system/lodestone-repair-etcd.service";
     keepMember();

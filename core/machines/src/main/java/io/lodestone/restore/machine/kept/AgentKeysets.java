@@ -24,13 +24,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class AgentKeysets {
   private final List<KeptFile> files;
+  private final List<AgentSettings.Cluster> clusters;
   private final Map<String, String> addressByCluster = new LinkedHashMap<>();
 
   public AgentKeysets(List<KeptFile> files) {
     this.files = files;
     String settings = AgentFiles.settingsIn(files).map(KeptFile::text).orElse("");
-    for (AgentSettings.Cluster cluster :
-        AgentFiles.clustersIn(Path.of(AgentUnit.SETTINGS), settings)) {
+    this.clusters = AgentFiles.clustersIn(Path.of(AgentUnit.SETTINGS), settings);
+    for (AgentSettings.Cluster cluster : clusters) {
       addressOf(cluster).ifPresent(address -> addressByCluster.put(cluster.name(), address));
     }
   }
@@ -81,24 +82,31 @@ public final class AgentKeysets {
         .toList();
   }
 
-  /** Returns the clusters whose keyset file is neither among the files nor on the machine. */
+  /**
+   * Returns the clusters whose keyset or secrets are neither among the files nor on the machine.
+   */
   public List<Shortfall> missingOn(Machine machine) {
     List<Shortfall> found = new ArrayList<>();
-    addressByCluster.forEach(
-        (cluster, path) -> {
-          if (path.startsWith("/")
-              && machine.find(path).isEmpty()
-              && files.stream().noneMatch(file -> file.path().equals(path))) {
-            found.add(
-                new Shortfall(
-                    "the agent on "
-                        + machine.hostName()
-                        + " lacks the keyset of cluster "
-                        + cluster,
-                    "keep a copy of it off the machine",
-                    "to back that cluster up, copy it to " + path + ", and restart the agent"));
-          }
-        });
+    for (AgentSettings.Cluster cluster : clusters) {
+      List<String> missing =
+          Stream.concat(addressOf(cluster).stream(), AgentFiles.namedBy(cluster).stream())
+              .filter(path -> path.startsWith("/") && machine.find(path).isEmpty())
+              .filter(path -> files.stream().noneMatch(file -> file.path().equals(path)))
+              .distinct()
+              .toList();
+      if (!missing.isEmpty()) {
+        found.add(
+            new Shortfall(
+                "the agent on "
+                    + machine.hostName()
+                    + " cannot back up cluster "
+                    + cluster.name()
+                    + " without "
+                    + String.join(", ", missing),
+                "keep a copy off the machine",
+                "it begins once they are there: that cluster's own recovery brings back what its backup keeps, and you can copy the rest"));
+      }
+    }
     return found;
   }
 }
