@@ -5,12 +5,14 @@ import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.MemberList;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.describe.RepositoryDescriber;
 import io.lodestone.repository.describe.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.describe.RepositoryDescription.Range;
+import io.lodestone.repository.files.AgentReports;
 import io.lodestone.repository.lineage.Succession;
 import io.lodestone.repository.lineage.Successions;
 import io.lodestone.repository.notes.CheckResults;
@@ -62,6 +64,7 @@ import java.util.stream.Stream;
  * @param requests empty for a folder, and while the log is too short
  * @param rehearsal the last one of the current lineage
  * @param recovery what it lacks is among the warnings too
+ * @param agents those that were seen in the last week
  */
 public record BackupStatus(
     BackupVerdict verdict,
@@ -75,6 +78,7 @@ public record BackupStatus(
     Optional<RequestEstimate> requests,
     Optional<RehearsalRecord> rehearsal,
     RecoveryStatus recovery,
+    List<AgentStatus.Agent> agents,
     boolean encrypted) {
   private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
 
@@ -128,7 +132,9 @@ public record BackupStatus(
     try (ObjectStore store = ClusterValues.repository(cluster, variables).open()) {
       Optional<SeenEntry> seen = memory.find(store.location(), Optional.of(cluster.name()));
       Repository repository = open(store, cluster, variables);
-      return of(repository, lineageOf(cluster, variables, repository, clock), seen, cluster, clock);
+      Lineage lineage = lineageOf(cluster, variables, repository, clock);
+      AgentReports reports = new AgentReports(store, repository.cipher(), lineage.clusterId());
+      return of(repository, lineage, reports, seen, cluster, clock);
     }
   }
 
@@ -190,6 +196,7 @@ public record BackupStatus(
   private static BackupStatus of(
       Repository repository,
       Lineage lineage,
+      AgentReports reports,
       Optional<SeenEntry> seen,
       AgentSettings.Cluster cluster,
       Clock clock)
@@ -224,6 +231,10 @@ public record BackupStatus(
             verdict.restorable().map(BackupVerdict.Point::at).orElse(now),
             now);
     warnings.addAll(recovery.missing());
+    AgentStatus agents =
+        AgentStatus.read(
+            reports, members.voters().stream().map(MemberList.Entry::name).toList(), now);
+    warnings.addAll(agents.warnings());
     warnings.addAll(deletions(repository, lineage, now));
     LineageOwner owner = new OwnerRecords(repository.origins()).read(lineage);
     if (!isKnown(cluster, owner)) {
@@ -246,6 +257,7 @@ public record BackupStatus(
             .filter(any -> ObjectStores.isRemote(repository.location())),
         new CheckResults(repository.log(lineage)).rehearsal(),
         recovery,
+        agents.agents(),
         repository.isEncrypted(lineage));
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
+import io.lodestone.backup.status.AgentStatus;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.backup.status.Coverage;
 import io.lodestone.backup.status.MachineFinding;
@@ -15,6 +16,7 @@ import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.operator.client.StatefulSetStatus;
+import io.lodestone.repository.files.AgentReport;
 import io.lodestone.repository.notes.RehearsalRecord;
 import io.lodestone.repository.verdict.BackupVerdict;
 import java.time.Instant;
@@ -66,6 +68,8 @@ final class StatusDisplay {
     addCoverage(json, new CoverageDisplay(status.coverage(), now), "  ");
     addEncryption(json, status.encrypted());
     addRecovery(json, status.recovery());
+    ArrayNode agents = json.putArray("agents");
+    status.agents().forEach(agent -> addAgent(agents.addObject(), agent, now));
     status.rehearsal().ifPresent(rehearsal -> addRehearsal(json, rehearsal, now));
     status.requests().ifPresent(requests -> addRequests(json, requests));
     ArrayNode predecessors = json.putArray("predecessors");
@@ -89,6 +93,19 @@ final class StatusDisplay {
         .map(BackupStatus.Remark::text)
         .forEach(fields.putArray("missing")::add);
     lines.add("  " + ReadinessDisplay.line(recovery));
+  }
+
+  private void addAgent(ObjectNode json, AgentStatus.Agent agent, Instant now) {
+    AgentReport report = agent.report();
+    String state = agent.silent() ? "silent" : report.state().name().toLowerCase(Locale.ROOT);
+    json.put("host", report.host())
+        .put("state", state)
+        .put("version", report.build().version())
+        .put("commit", report.build().commit())
+        .put("lastSeen", report.at().toString());
+    lines.add(
+        "  agent on %s: %s, %s, last seen %s"
+            .formatted(report.host(), state, report.build(), Quantities.age(report.at(), now)));
   }
 
   /** Adds a backup that an operator runs. */
