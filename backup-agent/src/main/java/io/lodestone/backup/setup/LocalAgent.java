@@ -8,7 +8,7 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ClusterValues;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.files.AgentReport;
 import io.lodestone.repository.files.AgentReports;
 import io.lodestone.repository.files.FileSet;

@@ -1,7 +1,7 @@
 package io.lodestone.restore.machine.ssh;
 
-import io.lodestone.restore.machine.os.StablePaths;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.os.StablePaths;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
