@@ -374,8 +374,8 @@ public final class BackupRepository extends RestoreSource {
   RecordedMembers members(RecoveryTarget point, RestoreListener listener)
       throws IOException, InterruptedException {
     try (Repository repository = open(openStore(), listener::warning)) {
-      RepositorySource newest =
-          new RepositorySource(repository, resolve(repository, point).lineage());
+      Repository view = repository.forReport();
+      RepositorySource newest = new RepositorySource(view, resolve(view, point).lineage());
       try (RevisionStream base = atPoint(() -> newest.openAtBase(Reason.INITIAL))) {
         return RecordedMembers.read(base, RecordedMembers.lastReported(newest));
       }
@@ -724,7 +724,7 @@ public final class BackupRepository extends RestoreSource {
         OptionalWrites.tryWrite(
             "the new cluster",
             warnings,
-            () -> new Successions(repository).record(cluster, Instant.now()));
+            () -> new Successions(repository.forReport()).record(cluster, Instant.now()));
       }
     }
 

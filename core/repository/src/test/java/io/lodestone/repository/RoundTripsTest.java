@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.Revision;
+import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.Lineage;
@@ -41,6 +43,7 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
+import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrder;
 import io.lodestone.revisions.StreamOrigin;
@@ -53,7 +56,10 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -228,6 +234,43 @@ final class RoundTripsTest {
                 new CompactionLevels(List.of(Duration.ofMinutes(2)), 1 << 20),
                 WriterSettings.DEFAULT));
     assertThat(Histories.read(new Distant(near))).isEqualTo(items);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void resumesWithoutReadingRowsOfBase(int leaseCount) throws Exception {
+    List<LeaseState> leases =
+        LongStream.rangeClosed(1, leaseCount)
+            .mapToObj(id -> new LeaseState(new LeaseId(id), 60, 0))
+            .toList();
+    try (RepositoryWriter writer = Histories.writer(near)) {
+      for (int revision = 2; revision <= ENTRIES; revision++) {
+        writer.acceptAhead(put(revision));
+      }
+      writer.accept(
+          new BaseStart(new StreamOrigin(Histories.CLUSTER, 1, "3.5.30"), START, Reason.INITIAL));
+      writer.accept(Compaction.NEVER);
+      Histories.feed(writer, List.copyOf(leases), 1);
+      writer.accept(new StreamItem.MemberState(Member.newBuilder().setID(1).build()));
+      Histories.feed(writer, List.of(put(ENTRIES + 1), new Complete(ENTRIES + 1, START)), 1);
+    }
+    Set<String> parts = ConcurrentHashMap.newKeySet();
+    ObjectStore recording =
+        new ForwardingStore(near) {
+          @Override
+          public InputStream read(String name, long offset, long length) throws IOException {
+            if (name.contains("/parts/")) {
+              parts.add(name);
+            }
+            return super.read(name, offset, length);
+          }
+        };
+
+    try (RepositoryWriter writer = Histories.writer(recording)) {
+      assertThat(writer.resumeFrom().end().orElseThrow().leases().values())
+          .containsExactlyInAnyOrderElementsOf(leases);
+    }
+    assertThat(parts).singleElement().asString().endsWith("/000001");
   }
 
   @Test

@@ -71,16 +71,19 @@ public final class LiveLeases {
   }
 
   /**
-   * Takes the lease items of an entry; those of a base all come before its first record. Returns
-   * the seq of the entry after which the table is valid.
+   * Takes the lease items of an entry, and returns the seq of the entry after which the table is
+   * valid. A base is read only up to the last lease that its header counts, since the next item may
+   * be in a large part.
    */
   private long replay(EntryLog log, OpenedObject<EntryHeader> entry) throws IOException {
     boolean base = entry.header().kind() == Kind.BASE;
+    long unread = base ? entry.header().base().orElseThrow().side().leases() : Long.MAX_VALUE;
     try (EntryContentStream content = new EntryContentStream(log, entry)) {
       Optional<StreamItem> item = content.next();
       while (item.isPresent() && !(base && item.get() instanceof RevisionRecord)) {
         take(item.get());
-        item = content.next();
+        unread -= item.get() instanceof LeaseState ? 1 : 0;
+        item = unread > 0 ? content.next() : Optional.empty();
       }
     }
     return entry.header().seq();

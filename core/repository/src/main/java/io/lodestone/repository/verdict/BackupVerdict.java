@@ -5,6 +5,7 @@ import io.lodestone.api.Remedy;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.Lineage;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.resolve.LineageResolver;
@@ -231,7 +232,10 @@ public record BackupVerdict(
    * it {@linkplain #isStale is stale}, a {@link BackupAudit} gives a fresh one.
    */
   public static BackupVerdict read(Repository repository, Lineage lineage) throws IOException {
-    EntryLog log = repository.log(lineage);
+    EntryLog log = repository.forReport().log(lineage);
+    if (ReadAhead.isRemote(log)) {
+      VerdictReader.prefetch(log);
+    }
     Optional<CheckResults.Audit> audit = new CheckResults(log).audit();
     if (audit.flatMap(CheckResults.Audit::conflict).isPresent()) {
       // A person may have settled it since.

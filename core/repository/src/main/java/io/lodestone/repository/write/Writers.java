@@ -71,7 +71,8 @@ public final class Writers {
     repository.root().requireConditions();
     repository.announceContents();
     Lineage lineage = repository.newest(clusterId).orElse(new Lineage(clusterId, 1));
-    EntryLog log = repository.log(lineage);
+    // The claim looks at the log again, so these checks may share their reads.
+    EntryLog log = repository.forReport().log(lineage);
     OptionalLong last = log.lastSeq();
     Optional<EntryHeader> end =
         last.isPresent() ? Optional.of(log.header(last.getAsLong())) : Optional.empty();
@@ -80,14 +81,16 @@ public final class Writers {
         && !ended
         && repository.cipher().newest().isPresent()
         && !canContinue(log, lineage, last.getAsLong())) {
-      FencedLogWriter.checkFree(log, lineage, holder, timeout, settings.clock());
+      FencedLogWriter.checkFree(
+          repository.log(lineage), lineage, holder, timeout, settings.clock());
       ended = true;
     }
     if (!ended
         && end.filter(header -> header.state().revision() == 1).isPresent()
         && isSuperseded(repository, lineage)) {
       // Any empty cluster would fit this log, so a second loss of data would pass for the first.
-      FencedLogWriter.checkFree(log, lineage, holder, timeout, settings.clock());
+      FencedLogWriter.checkFree(
+          repository.log(lineage), lineage, holder, timeout, settings.clock());
       ended = true;
     }
     Lineage open = ended ? lineage.nextTimeline() : lineage;
