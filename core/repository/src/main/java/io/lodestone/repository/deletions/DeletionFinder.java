@@ -35,7 +35,7 @@ public final class DeletionFinder {
    * @param spool the folder for temporary files
    */
   public DeletionFinder(Repository repository, Lineage lineage, Path spool) throws IOException {
-    this(DeletionLog.open(repository, lineage, spool, DeletionLog.OBJECTS_AHEAD));
+    this(DeletionLog.open(repository, lineage, spool));
   }
 
   DeletionFinder(DeletionLog log) {

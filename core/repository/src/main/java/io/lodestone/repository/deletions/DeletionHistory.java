@@ -59,18 +59,15 @@ public final class DeletionHistory {
   private record Found(DeletionIncident incident, Optional<Start> start) {}
 
   public DeletionHistory(Repository repository, Lineage lineage) throws IOException {
-    this.log = DeletionLog.open(repository, lineage, SPOOL, DeletionLog.OBJECTS_AHEAD);
+    this.log = DeletionLog.open(repository, lineage, SPOOL);
     this.reports = new DeletionReports(repository, lineage);
   }
 
-  /**
-   * Finds where a mass deletion began; empty if the backup does not show it. Holds only one part of
-   * the log at a time, as the agent's small heap requires.
-   */
+  /** Finds where a mass deletion began; empty if the backup does not show it. */
   public static Optional<Alarm> locate(
       Repository repository, Lineage lineage, MassDeletion mass, DeletionRule rule)
       throws IOException {
-    DeletionLog log = DeletionLog.open(repository, lineage, SPOOL, 0);
+    DeletionLog log = DeletionLog.open(repository, lineage, SPOOL);
     if (log.index().newest().isEmpty() || log.index().newestRevision() < mass.revision()) {
       return Optional.empty();
     }

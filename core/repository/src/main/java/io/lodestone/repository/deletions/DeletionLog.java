@@ -1,15 +1,18 @@
 package io.lodestone.repository.deletions;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.deletions.Bursts.Grouping;
+import io.lodestone.repository.deletions.LogWalk.Detail;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.repository.storage.Repository;
+import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,29 +21,28 @@ import java.util.Optional;
  * The log of one lineage, which a search for deletions reads in windows.
  *
  * @param spool the folder for temporary files
- * @param objectsAhead how many parts of about 8 MiB are read ahead
  */
 public record DeletionLog(
     Repository repository,
     Lineage lineage,
     RecoveryPointIndex index,
     BackupContents contents,
-    Path spool,
-    int objectsAhead) {
-  static final int OBJECTS_AHEAD = 4;
+    Path spool) {
   public static final long FIRST_WINDOW = 20_000;
   static final int WINDOW_GROWTH = 8;
+
+  /** Few clusters write so many revisions between two renewals of a Lease. */
+  private static final long CLOCK_SAMPLE = 2_000;
 
   /** Chooses among a window's deletions; empty if there is none, or if it must read further. */
   interface Search<T> {
     Optional<T> in(DeletionWindow window, boolean isWhole) throws IOException;
   }
 
-  static DeletionLog open(Repository repository, Lineage lineage, Path spool, int objectsAhead)
-      throws IOException {
+  static DeletionLog open(Repository repository, Lineage lineage, Path spool) throws IOException {
     RecoveryPointIndex index = new RepositorySource(repository, lineage).recoveryPoints();
     BackupContents contents = new BackupContents(repository, lineage, spool);
-    return new DeletionLog(repository, lineage, index, contents, spool, objectsAhead);
+    return new DeletionLog(repository, lineage, index, contents, spool);
   }
 
   /**
@@ -52,7 +54,13 @@ public record DeletionLog(
       throws IOException {
     DeletionWindow window = new DeletionWindow(this, scope, grouping, after);
     try {
-      LogWalk.walk(this, after, last, scope, window.writer);
+      if (scope.hasClock()
+          || mayBeCatchingUp(scope, after, last)
+          || !LogWalk.walk(this, after, last, scope, Detail.OWNERS, window.writer)) {
+        window.close();
+        window = new DeletionWindow(this, scope, grouping, after);
+        LogWalk.walk(this, after, last, scope, Detail.OWNERS_AND_CLOCK, window.writer);
+      }
       return window;
     } catch (LodestoneException e) {
       window.close();
@@ -71,6 +79,39 @@ public record DeletionLog(
       window.close();
       throw e;
     }
+  }
+
+  /**
+   * Whether the agent may have been behind right after a revision. A walk from there would not see
+   * the pause that caused it, so the next Leases have to tell.
+   */
+  private boolean mayBeCatchingUp(DeletionScope scope, long after, long last) throws IOException {
+    if (after <= index.covering(after).base().state().revision()) {
+      return false;
+    }
+    var sample =
+        new LogWalk.Visitor() {
+          boolean hasLease;
+          boolean isBehind;
+
+          @Override
+          public void row(RevisionRecord row, ByteString key) {
+            hasLease |= scope.storage().isClock(key);
+          }
+
+          @Override
+          public void complete(LogTime time) {
+            isBehind |= time.clocksDisagree();
+          }
+        };
+    try {
+      long end = Math.min(last, after + CLOCK_SAMPLE);
+      LogWalk.walk(this, after, end, scope, Detail.OWNERS_AND_CLOCK, sample);
+    } catch (LodestoneException e) {
+      Damage unused = Damage.orRethrow(e);
+      return true; // The walk that follows finds out how much of the log is intact.
+    }
+    return sample.isBehind || !sample.hasLease;
   }
 
   /** Searches ever more of the newest revisions in {@code (floor, last]}, until it is sure. */

@@ -60,6 +60,12 @@ public record DeletionScope(
     return range.start().size() <= 1 || storage.isObject(range.start());
   }
 
+  /** Whether its range has Leases that tell the cluster's time. */
+  boolean hasClock() {
+    return storage.isClock(range.start())
+        || storage.clockRanges().stream().anyMatch(range::contains);
+  }
+
   boolean wants(KeyValue row) {
     return wanted.isEmpty() || wanted.get().test(row);
   }

@@ -56,12 +56,23 @@ record LogTime(
     long step = now - captured;
     return step > LONGEST_STEP_MILLIS
         ? new LogTime(next, now, step, next, tick, tickPeriod, tickCaptured + step)
-        : new LogTime(next, now, absence, returnedAt, tick, tickPeriod, tickCaptured);
+        : skippedTo(next, at);
+  }
+
+  /** The time of a later revision, which the agent has reached without a pause. */
+  LogTime skippedTo(long next, Instant at) {
+    return new LogTime(
+        next, at.toEpochMilli(), absence, returnedAt, tick, tickPeriod, tickCaptured);
   }
 
   /** Whether the revision may have been written long before it was captured. */
   boolean isLate() {
     return absence > 0;
+  }
+
+  /** Whether the cluster's clock differs more from the recorded time than its ticks explain. */
+  boolean clocksDisagree() {
+    return tick > 0 && Math.abs(captured - tick) > LONGEST_TICK_MILLIS + LONGEST_STEP_MILLIS;
   }
 
   boolean hasClusterClock() {

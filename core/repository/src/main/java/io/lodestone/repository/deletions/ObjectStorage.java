@@ -2,6 +2,7 @@ package io.lodestone.repository.deletions;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
@@ -68,6 +69,20 @@ public final class ObjectStorage {
     return false;
   }
 
+  /** The keys of namespaces and CRDs. */
+  List<KeyRange> ownerRanges() {
+    return Stream.concat(namespaces.stream(), definitions.stream()).map(KeyRange::prefix).toList();
+  }
+
+  /** The keys that may have a {@link #tick}. */
+  List<KeyRange> clockRanges() {
+    return clocks.stream().map(KeyRange::prefix).toList();
+  }
+
+  boolean isClock(ByteString key) {
+    return isIn(key, clocks);
+  }
+
   List<KeyGroup> groups(ByteString key) {
     return KeyGroup.of(key, etcdPrefixes);
   }
@@ -132,7 +147,7 @@ public final class ObjectStorage {
 
   /** The time in a row, if it is a Lease that the control plane renews every few seconds. */
   Optional<Instant> tick(ByteString key, RevisionRecord row) {
-    return !row.tombstone() && isIn(key, clocks)
+    return !row.tombstone() && isClock(key)
         ? ObjectTimestamps.renewal(decrypt.apply(row.keyValue()))
         : Optional.empty();
   }

@@ -86,7 +86,7 @@ public final class StateBeforeDeletion implements Closeable {
   public static Optional<StateBeforeDeletion> find(
       Repository repository, Lineage lineage, DeletedSelection selection, Path spool)
       throws IOException {
-    DeletionLog log = DeletionLog.open(repository, lineage, spool, DeletionLog.OBJECTS_AHEAD);
+    DeletionLog log = DeletionLog.open(repository, lineage, spool);
     StateBeforeDeletion state = new StateBeforeDeletion(log, selection);
     Optional<Undo> changes =
         selection.choice().point().undo().filter(undo -> undo.kind() == Undo.Kind.CHANGE);
@@ -114,6 +114,7 @@ public final class StateBeforeDeletion implements Closeable {
           revision,
           last,
           scope,
+          LogWalk.Detail.NONE,
           (row, key) -> {
             if (scope.contains(key)) {
               members.put(
@@ -157,7 +158,13 @@ public final class StateBeforeDeletion implements Closeable {
     }
     for (Part part : parts) {
       long last = Math.max(part.point, part.end);
-      LogWalk.walk(log, revision, last, part.scope, (row, key) -> advance(part, row, key));
+      LogWalk.walk(
+          log,
+          revision,
+          last,
+          part.scope,
+          LogWalk.Detail.NONE,
+          (row, key) -> advance(part, row, key));
     }
     return true;
   }

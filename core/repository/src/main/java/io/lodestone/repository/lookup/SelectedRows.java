@@ -17,6 +17,7 @@ import io.lodestone.repository.format.KeyRanges;
 import io.lodestone.repository.format.KeySearch;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.format.TimeMarks;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.revisions.RevisionRecord;
@@ -123,6 +124,13 @@ public final class SelectedRows implements AutoCloseable {
         log, Query.everything(fromSeq, toSeq, revision), Optional.of(keys), true);
   }
 
+  /** Searches several ranges for their rows with revisions in {@code (after, last]}. */
+  public static SelectedRows between(
+      EntryLog log, KeyRanges keys, long fromSeq, long toSeq, long after, long last) {
+    Query revisions = new Query(Optional.empty(), fromSeq, toSeq, after, last);
+    return new SelectedRows(log, revisions, Optional.of(keys), false);
+  }
+
   private KeySearch search() {
     boolean isWhole = reached.sub() == Long.MAX_VALUE && reached.main() < Long.MAX_VALUE;
     return new KeySearch(keys, reached.main() + (isWhole ? 1 : 0), lastRevision, newestOnly);
@@ -130,6 +138,18 @@ public final class SelectedRows implements AutoCloseable {
 
   /** The next row, or the Complete after it; empty at the end. */
   public Optional<StreamItem> next() throws IOException {
+    return next(/* everyTime= */ false);
+  }
+
+  /**
+   * Like {@link #next}, but also returns the other Completes that it meets. Of what it skips, these
+   * are only the {@link TimeMarks}.
+   */
+  public Optional<StreamItem> nextRowOrTime() throws IOException {
+    return next(/* everyTime= */ true);
+  }
+
+  private Optional<StreamItem> next(boolean everyTime) throws IOException {
     while (frames.isPresent() || openFrames()) {
       Optional<StreamItem> item = frames.get().next();
       if (item.isEmpty()) {
@@ -146,7 +166,7 @@ public final class SelectedRows implements AutoCloseable {
         }
       } else if (item.get() instanceof Complete mark) {
         absence.pass(mark);
-        if (awaitsComplete) {
+        if (awaitsComplete || (everyTime && mark.revision() <= lastRevision)) {
           awaitsComplete = false;
           return item;
         }

@@ -10,6 +10,8 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.objects.CountingStore;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.resolve.LineageResolver;
 import io.lodestone.repository.resolve.RecoveryMoment;
 import io.lodestone.repository.retention.Expiry;
@@ -17,6 +19,7 @@ import io.lodestone.repository.retention.RetentionPolicy;
 import io.lodestone.repository.source.RecoveryTarget;
 import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.repository.source.Undo;
+import io.lodestone.repository.storage.Repository;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -287,6 +290,74 @@ final class DeletionFinderTest {
 
     assertThat(found.when(log.now())).startsWith("at or before");
     assertThat(found.doubts()).singleElement().asString().contains("no agent was running");
+  }
+
+  @Test
+  void skipsEntriesOfOtherKeysAndOfLeases() throws Exception {
+    log.startControlPlane();
+    putAll(SETTINGS, 5);
+    log.stayBusy(1500, 1);
+    log.delete(SETTINGS + 0);
+    log.stayBusy(1500, 1);
+    Instant began = log.now();
+    deleteAll(SETTINGS, 1, 5);
+    log.stayBusy(1500, 1);
+    log.catchUp();
+    CountingStore counted =
+        new CountingStore(ObjectStores.open(folder.resolve("repository").toString()));
+
+    Deletion found =
+        new DeletionFinder(Repository.open(counted), LINEAGE, folder)
+            .recent(bytes(SETTINGS), ObjectStorage.DEFAULT, 200_000, 1)
+            .get(0);
+
+    assertThat(found.keys()).isEqualTo(4);
+    assertThat(found.at()).isEqualTo(began);
+    assertThat(found.doubts()).isEmpty();
+    assertThat(counted.takeReads()).hasSizeLessThan(100);
+  }
+
+  @Test
+  void noticesAbsenceOfAgentInSkippedEntries() throws Exception {
+    putAll("/routes/", 5);
+    log.stayBusy(700, 1);
+    log.stopAgent();
+    log.stayBusy(600, 1);
+    log.resumeAgent();
+    log.stayBusy(700, 1);
+    deleteAll("/routes/", 0, 5);
+
+    assertThat(find(ROUTES).deletion.capturedLate()).isTrue();
+  }
+
+  /** With many writes, the search begins after the pause that shows the absence. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300})
+  void takesPausesFromLeasesWhileAgentCatchesUp(int writesPerSecond) throws Exception {
+    log.startControlPlane();
+    putAll(SETTINGS, 5);
+    log.stopAgent();
+    log.stayBusy(100, writesPerSecond);
+    long before = log.revision();
+    deleteAll(SETTINGS, 0, 2);
+    log.stayBusy(40, 1);
+    deleteAll(SETTINGS, 2, 5);
+    log.stayBusy(600, 1);
+
+    Answer found = find(DeletionScope.ofPrefixes(List.of(bytes(SETTINGS))), after(before));
+
+    assertThat(found.keys).containsOnlyKeys(SETTINGS + 0, SETTINGS + 1);
+    assertThat(found.deletion.doubts()).isEmpty();
+  }
+
+  @Test
+  void takesTimeOfDeletionThatBeginsAnEntry() throws Exception {
+    putAll("/routes/", 5);
+    log.stayBusy(60, 1);
+    Undo undo = Undo.ofDeletions(log.revision() + 1, log.revision() + 5);
+    deleteAll("/routes/", 0, 5);
+
+    assertThat(find(ROUTES, named(undo)).deletion.capturedLate()).isFalse();
   }
 
   @Test

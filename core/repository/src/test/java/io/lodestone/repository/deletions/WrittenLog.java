@@ -115,14 +115,18 @@ final class WrittenLog implements AutoCloseable {
     for (int i = 0; i < seconds; i++) {
       now = now.plusSeconds(1);
       if (ticks && now.getEpochSecond() % 2 == 0) {
-        ByteString time = field(1, Field.newBuilder().addVarint(now.getEpochSecond()));
-        ByteString lease =
-            ByteString.copyFromUtf8("k8s\0").concat(nested(2, nested(2, nested(4, time))));
-        put("/registry/leases/kube-system/kube-scheduler", lease, 0);
+        renewLease();
       } else if (agentRuns) {
         writer.accept(new Complete(revision, now));
       }
     }
+  }
+
+  private void renewLease() throws IOException, InterruptedException {
+    ByteString time = field(1, Field.newBuilder().addVarint(now.getEpochSecond()));
+    ByteString lease =
+        ByteString.copyFromUtf8("k8s\0").concat(nested(2, nested(2, nested(4, time))));
+    put("/registry/leases/kube-system/kube-scheduler", lease, 0);
   }
 
   private static ByteString nested(int number, ByteString message) {
@@ -137,10 +141,30 @@ final class WrittenLog implements AutoCloseable {
     agentRuns = false;
   }
 
-  /** Starts the agent if need be, and stores everything. */
-  void catchUp() throws IOException, InterruptedException {
+  /** Writes other keys without an idle moment, and stores an entry every ten seconds. */
+  void stayBusy(int seconds, int writesPerSecond) throws IOException, InterruptedException {
+    for (int second = 1; second <= seconds; second++) {
+      now = now.plusSeconds(1);
+      for (int i = 0; i < writesPerSecond; i++) {
+        put("/other/" + i, "");
+      }
+      if (ticks) {
+        renewLease();
+      }
+      if (second % 10 == 0) {
+        writer.commit();
+      }
+    }
+  }
+
+  void resumeAgent() throws IOException, InterruptedException {
     agentRuns = true;
     capture();
+  }
+
+  /** Starts the agent if need be, and stores everything. */
+  void catchUp() throws IOException, InterruptedException {
+    resumeAgent();
     writer.accept(new Complete(revision, now));
     writer.commit();
   }
