@@ -55,6 +55,7 @@ public final class KeysOperation implements Operation<KeysPlan, PartialRestoreRe
   private static final int MOST_NAMED = 5;
 
   private final PartialRestore request;
+  private final boolean countsInPlan;
   private final Restore restore;
   private final KeySelection selection;
   private final KeyRestoreRules rules;
@@ -88,7 +89,8 @@ public final class KeysOperation implements Operation<KeysPlan, PartialRestoreRe
     }
   }
 
-  KeysOperation(PartialRestore request) {
+  KeysOperation(PartialRestore request, boolean countsInPlan) {
+    this.countsInPlan = countsInPlan;
     this.request = request;
     this.restore = request.restore();
     this.selection = request.selection();
@@ -104,16 +106,13 @@ public final class KeysOperation implements Operation<KeysPlan, PartialRestoreRe
     return Interrupts.checked(
         () -> {
           Source read = source();
+          if (!countsInPlan) {
+            return planOf(read, new KeyRestoreReport(0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+          }
           listener.keysCompared(0);
           return planOf(
               read, comparison(read, listener::keyDiffers, listener::keysCompared).plan());
         });
-  }
-
-  /** Returns a plan that names the cluster, but counts no keys. It saves one comparison. */
-  KeysPlan planWithoutComparing() throws IOException, InterruptedException {
-    return Interrupts.checked(
-        () -> planOf(source(), new KeyRestoreReport(0, 0, 0, 0, 0, 0, 0, 0, 0, 0)));
   }
 
   private KeysPlan planOf(Source read, KeyRestoreReport counts) {

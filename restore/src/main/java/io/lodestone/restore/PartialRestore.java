@@ -121,7 +121,12 @@ public final class PartialRestore {
 
   /** Returns this restore in steps, with a proof. The caller closes it. */
   public KeysOperation operation() {
-    return new KeysOperation(this);
+    return new KeysOperation(this, /* countsInPlan= */ true);
+  }
+
+  /** The same with a plan that counts no keys, which saves a comparison if nobody sees the plan. */
+  public KeysOperation operationWithoutPreview() {
+    return new KeysOperation(this, /* countsInPlan= */ false);
   }
 
   /** Returns the result that {@link #run} would have now, and changes nothing. */
@@ -137,8 +142,8 @@ public final class PartialRestore {
    */
   @CanIgnoreReturnValue
   public PartialRestoreResult run() throws IOException, InterruptedException {
-    try (KeysOperation operation = operation()) {
-      return operation.run(operation.planWithoutComparing(), Consent.NONE).result();
+    try (KeysOperation operation = operationWithoutPreview()) {
+      return operation.run(operation.plan(), Consent.NONE).result();
     }
   }
 

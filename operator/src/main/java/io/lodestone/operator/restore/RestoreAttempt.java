@@ -353,7 +353,8 @@ final class RestoreAttempt {
       long end = task.point().revision() + task.point().leftOutRevisions();
       partial = partial.asLocated(task.search().get().target(), end);
     }
-    try (KeysOperation operation = partial.operation()) {
+    try (KeysOperation operation =
+        keys.dryRun() ? partial.operation() : partial.operationWithoutPreview()) {
       KeysPlan plan = operation.plan();
       Outcome<PartialRestoreResult> outcome =
           keys.dryRun()

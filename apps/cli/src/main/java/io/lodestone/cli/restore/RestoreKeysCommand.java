@@ -151,7 +151,8 @@ public final class RestoreKeysCommand implements Callable<Ending> {
       return restoreIntoStatefulSet();
     }
     try (Display display = new Display();
-        KeysOperation operation = restore(display).operation()) {
+        KeysOperation operation =
+            dryRun ? restore(display).operation() : restore(display).operationWithoutPreview()) {
       return Runner.of(command).dryRun(dryRun).run(operation, display);
     }
   }
@@ -219,15 +220,9 @@ public final class RestoreKeysCommand implements Callable<Ending> {
   private final class Display extends RestoreDisplay
       implements Presenter<KeysPlan, PartialRestoreResult> {
     private final List<KeyDifference> shown = new ArrayList<>();
-    private boolean planned;
 
     Display() {
       super(command);
-    }
-
-    @Override
-    public void showPlan(KeysPlan plan) {
-      planned = true;
     }
 
     @Override
@@ -257,7 +252,7 @@ public final class RestoreKeysCommand implements Callable<Ending> {
     public void keysCompared(long compared) {
       if (compared == 0) {
         shown.clear();
-        beginBar(planned ? "restored" : "compared", " keys", 1);
+        beginBar(dryRun ? "compared" : "restored", " keys", 1);
       }
       show(compared);
     }

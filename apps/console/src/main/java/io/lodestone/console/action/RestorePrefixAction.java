@@ -170,7 +170,8 @@ final class RestorePrefixAction implements Action {
   public String run(JobRunner runner) throws IOException, InterruptedException {
     KeyRestoreReport report;
     try (KeysOperation operation =
-        restore(namedInShortfalls -> {}, runner::progress, shownInPreview -> {}).operation()) {
+        restore(namedInShortfalls -> {}, runner::progress, shownInPreview -> {})
+            .operationWithoutPreview()) {
       KeysPlan plan = plan(operation);
       RestorePoint.requireShown(parameters, undone);
       report = runner.run(operation, plan).keys();
