@@ -59,7 +59,9 @@ public final class SshHosts implements Hosts {
 
   /** Answers the calls of a migration on another machine, until the input ends. */
   public static void serve(BufferedReader in, Writer out) throws IOException {
-    Host.PROTOCOL.serve(new ThisMachine(Machine.local()), in, out);
+    try (Host host = new ThisMachine(Machine.local())) {
+      Host.PROTOCOL.serve(host, in, out);
+    }
   }
 
   @Override

@@ -29,10 +29,10 @@ final class SshMachinesTest {
       """
       while read -r call; do
         echo "$call" >>"$1"
-        case $call in *addresses*) echo 'lodestone-migrate/2 {"failure":null,"result":[]}' && continue ;; esac
-        case $call in *containerConnections*) echo 'lodestone-migrate/2 {"failure":null,"result":[{"local":"172.17.0.2:2379","remote":"192.0.2.9:40000","program":"etcd","managed":true},{"local":"172.17.0.2:2379","remote":"192.0.2.5:40000","program":"etcd","managed":true}]}' && continue ;; esac
-        case $1 in *old) case $call in *connections*) echo 'lodestone-migrate/2 {"failure":null,"result":[{"local":"192.0.2.5:40000","remote":"192.0.2.1:2379","program":"java","managed":true}]}' && continue ;; esac ;; esac
-        echo 'lodestone-migrate/2 {"failure":null,"result":[{"local":"127.0.0.2:2379","remote":"127.0.0.9:40000","program":"etcd","managed":true}]}'
+        case $call in *addresses*) echo 'lodestone-remote {"failure":null,"result":[]}' && continue ;; esac
+        case $call in *containerConnections*) echo 'lodestone-remote {"failure":null,"result":[{"local":"172.17.0.2:2379","remote":"192.0.2.9:40000","program":"etcd","managed":true},{"local":"172.17.0.2:2379","remote":"192.0.2.5:40000","program":"etcd","managed":true}]}' && continue ;; esac
+        case $1 in *old) case $call in *connections*) echo 'lodestone-remote {"failure":null,"result":[{"local":"192.0.2.5:40000","remote":"192.0.2.1:2379","program":"java","managed":true}]}' && continue ;; esac ;; esac
+        echo 'lodestone-remote {"failure":null,"result":[{"local":"127.0.0.2:2379","remote":"127.0.0.9:40000","program":"etcd","managed":true}]}'
       done
       """;
 

@@ -38,7 +38,6 @@ import io.lodestone.cli.migrate.MigrateCutoverCommand;
 import io.lodestone.cli.migrate.MigrateFinishCommand;
 import io.lodestone.cli.migrate.MigrateInitCommand;
 import io.lodestone.cli.migrate.MigratePlanCommand;
-import io.lodestone.cli.migrate.MigrateReceiveCommand;
 import io.lodestone.cli.migrate.MigrateRollbackCommand;
 import io.lodestone.cli.migrate.MigrateRunCommand;
 import io.lodestone.cli.migrate.MigrateStatusCommand;
@@ -108,6 +107,7 @@ final class Commands {
               ReclaimCommand.class,
               ConsoleCommand.class,
               OperatorCommand.class,
+              RemoteCommand.class,
               CompletionCommand.class),
           ProxyCommand.class,
           List.of(
@@ -172,7 +172,6 @@ final class Commands {
               MigrateVerifyCommand.class,
               MigrateRollbackCommand.class,
               MigrateFinishCommand.class,
-              MigrateReceiveCommand.class,
               MigrateAbortCommand.class,
               MigrateColdCommand.class,
               MigrateCopyCommand.class,

@@ -72,7 +72,10 @@ record Completion(String path, String description, List<Word> options, List<Comp
       StoreConfig.help().forEach(flag -> options.add(word(flag)));
     }
     List<Completion> below =
-        line.getSubcommands().values().stream().map(each -> of(each, path)).toList();
+        line.getSubcommands().values().stream()
+            .filter(each -> !each.getCommandSpec().usageMessage().hidden())
+            .map(each -> of(each, path))
+            .toList();
     return new Completion(path, first(command.usageMessage().description()), options, below);
   }
 

@@ -98,14 +98,14 @@ public final class Lodestone implements Program {
 
   public static void main(String[] arguments) {
     BackupAgentCommand.ignoreReloadsUntilStarted(arguments);
-    LogStyle.chooseFor(arguments);
+    LogStyle.chooseFor(RemoteCommand.jobOf(arguments));
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
     Locale.setDefault(Locale.ROOT);
     DnsCacheSettings.keepShortly();
     System.getProperties().putIfAbsent(HttpProxy.DISABLED_TUNNEL_LOGINS, "");
     System.getProperties().putIfAbsent(AwsHttpClients.PROPERTY, AwsHttpClients.NAME);
-    Pacing.chooseFor(arguments);
+    Pacing.chooseFor(RemoteCommand.jobOf(arguments));
     if (isShortLivedClient(arguments)) {
       ProcessEventLoop.useForAllChannels();
       // That loop needs no native library, which gRPC would unpack all the same.

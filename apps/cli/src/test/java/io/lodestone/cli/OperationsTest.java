@@ -58,7 +58,10 @@ final class OperationsTest {
           "restore plan",
           "status");
 
-  /** These run until they are stopped, or follow the rules of etcd's programs or of shells. */
+  /**
+   * These run until they are stopped or their input ends, or follow the rules of etcd's programs or
+   * of shells.
+   */
   private static final Set<String> SERVICES =
       Set.of(
           "backup agent",
@@ -70,6 +73,7 @@ final class OperationsTest {
           "operator",
           "operator worker",
           "proxy",
+          "remote",
           "replica",
           "store");
 

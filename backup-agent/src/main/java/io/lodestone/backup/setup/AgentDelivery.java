@@ -2,7 +2,6 @@ package io.lodestone.backup.setup;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
-import io.lodestone.api.BuildInfo;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
@@ -10,7 +9,6 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.repository.format.Encryption;
 import io.lodestone.restore.machine.ssh.RemoteCalls;
 import io.lodestone.restore.machine.units.AgentUnit;
-import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.TextFile;
 import java.io.BufferedReader;
@@ -33,8 +31,7 @@ import java.util.function.Consumer;
  * one after another installs them, so that some agent always writes. May be repeated. Stateless.
  */
 public final class AgentDelivery {
-  private static final RemoteCalls<Receiver> PROTOCOL =
-      new RemoteCalls<>(Receiver.class, "lodestone-agent/3 ");
+  private static final RemoteCalls<Receiver> PROTOCOL = new RemoteCalls<>(Receiver.class);
 
   /**
    * What a machine receives.
@@ -68,7 +65,7 @@ public final class AgentDelivery {
    *
    * @param keys the key that encrypts, by cluster; a keyset need not be in the bundle
    */
-  public record Trial(BuildInfo build, Map<String, Long> keys) {
+  public record Trial(Map<String, Long> keys) {
     static Trial of(List<ClusterSettings> clusters) {
       Map<String, Long> keys = new TreeMap<>();
       for (ClusterSettings one : clusters) {
@@ -78,7 +75,7 @@ public final class AgentDelivery {
             .map(Encryption::keyId)
             .ifPresent(key -> keys.put(one.name(), key));
       }
-      return new Trial(BuildInfo.current(), keys);
+      return new Trial(keys);
     }
   }
 
@@ -155,12 +152,6 @@ public final class AgentDelivery {
   }
 
   private static void requireSame(String host, Trial wanted, Trial found) {
-    if (!found.build().equals(wanted.build())) {
-      throw new LodestoneException(
-              host + " has Lodestone " + found.build() + ", but this is " + wanted.build(),
-              "install this build there")
-          .remediedBy(RecoveryRemedy.COPY_PROGRAM);
-    }
     if (!found.keys().equals(wanted.keys())) {
       throw new LodestoneException(
           host + " would encrypt with another key than this machine",

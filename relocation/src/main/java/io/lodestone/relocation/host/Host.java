@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An old or new machine of a migration. Arguments and results travel as JSON. Each change may be
@@ -17,7 +18,7 @@ import java.util.Map;
  * members, by which an agent's settings for this cluster are recognized.
  */
 public interface Host extends Closeable {
-  RemoteCalls<Host> PROTOCOL = new RemoteCalls<>(Host.class, "lodestone-migrate/2 ");
+  RemoteCalls<Host> PROTOCOL = new RemoteCalls<>(Host.class);
 
   /** Lists the connections from or to these ports. */
   List<TcpConnection> connections(List<Integer> ports) throws IOException, InterruptedException;
@@ -73,6 +74,10 @@ public interface Host extends Closeable {
   void retire(ClusterRef cluster, List<String> newPeerUrls)
       throws IOException, InterruptedException;
 
+  /** Retires only the member, and refuses if it has one of these peer URLs. */
+  void retireMember(Optional<String> installation, List<String> newPeerUrls)
+      throws IOException, InterruptedException;
+
   // A new machine.
 
   /** Returns the address from which this machine connects to a URL. Fails if it cannot. */
@@ -103,6 +108,24 @@ public interface Host extends Closeable {
 
   void removeMember(String name, MemberInstaller.State before)
       throws IOException, InterruptedException;
+
+  // The data of a new cluster's member. These calls must share one connection.
+
+  /**
+   * Checks the machine, and returns whether it needs the data. If so, it is ready for them.
+   *
+   * @param identity identifies the data, and begins with the member's peer URL
+   */
+  boolean offerData(String identity) throws IOException, InterruptedException;
+
+  /** Appends to a file, whose path is relative to the {@code member} directory. */
+  @RemoteCalls.Pipelined
+  void appendData(String path, byte[] bytes) throws IOException, InterruptedException;
+
+  /** Makes the received files durable, and puts them in place at once. */
+  void publishData(String identity) throws IOException, InterruptedException;
+
+  void startOnData() throws IOException, InterruptedException;
 
   // Automatic repair; see RepairMove.
 

@@ -13,6 +13,7 @@ import io.lodestone.restore.machine.MemberNetwork;
 import io.lodestone.restore.machine.certificates.Issuer;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.find.InstallationFinder;
+import io.lodestone.restore.machine.find.MemberRetirement;
 import io.lodestone.restore.machine.kubeadm.KubeadmConfig;
 import io.lodestone.restore.machine.units.AgentUnit;
 import io.lodestone.restore.machine.units.SystemdService;
@@ -43,6 +44,7 @@ public final class ThisMachine implements Host {
   private final Machine machine;
 
   private final NewMember added;
+  private final MemberReceiver receiver;
   private final ApiServerPod apiServer;
   private final AgentMove agent;
 
@@ -53,6 +55,7 @@ public final class ThisMachine implements Host {
   public ThisMachine(Machine machine) {
     this.machine = machine;
 
+    this.receiver = new MemberReceiver(machine);
     this.added = new NewMember(machine);
     this.apiServer = new ApiServerPod(machine);
     this.agent = new AgentMove(machine);
@@ -230,6 +233,12 @@ public final class ThisMachine implements Host {
   }
 
   @Override
+  public void retireMember(Optional<String> installation, List<String> newPeerUrls)
+      throws IOException, InterruptedException {
+    change(() -> MemberRetirement.retire(machine, installation, newPeerUrls));
+  }
+
+  @Override
   public String addressTowards(String url) throws IOException, InterruptedException {
     return TcpConnection.localAddressTowards(URI.create(url));
   }
@@ -276,6 +285,26 @@ public final class ThisMachine implements Host {
   public void removeMember(String name, MemberInstaller.State before)
       throws IOException, InterruptedException {
     change(() -> added.installer().uninstall(name, before));
+  }
+
+  @Override
+  public boolean offerData(String identity) throws IOException, InterruptedException {
+    return receiver.offer(identity);
+  }
+
+  @Override
+  public void appendData(String path, byte[] bytes) throws IOException {
+    receiver.append(path, bytes);
+  }
+
+  @Override
+  public void publishData(String identity) throws IOException {
+    receiver.publish(identity);
+  }
+
+  @Override
+  public void startOnData() throws IOException, InterruptedException {
+    receiver.start();
   }
 
   @Override
@@ -401,7 +430,9 @@ public final class ThisMachine implements Host {
     agent.awaitBackup(members, timeout);
   }
 
-  /** Does nothing, since no call leaves anything open. */
+  /** Deletes data that were not published. */
   @Override
-  public void close() {}
+  public void close() throws IOException {
+    receiver.discardDraft();
+  }
 }

@@ -264,6 +264,31 @@ record SimulatedHost(ReplacementWorld world, SimulatedProcess process, String na
   }
 
   @Override
+  public void retireMember(Optional<String> installation, List<String> newPeerUrls) {
+    throw notSimulated();
+  }
+
+  @Override
+  public boolean offerData(String identity) {
+    throw notSimulated();
+  }
+
+  @Override
+  public void appendData(String path, byte[] bytes) {
+    throw notSimulated();
+  }
+
+  @Override
+  public void publishData(String identity) {
+    throw notSimulated();
+  }
+
+  @Override
+  public void startOnData() {
+    throw notSimulated();
+  }
+
+  @Override
   public String backupForRepair(ClusterRef cluster) {
     refuseUnless(hasAgent(cluster.urls()), "it has no backup of this cluster");
     return BACKUP;

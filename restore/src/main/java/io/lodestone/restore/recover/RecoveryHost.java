@@ -25,8 +25,7 @@ import java.util.Optional;
  * Arguments and results travel as JSON to other machines. Confined to one thread.
  */
 public interface RecoveryHost extends OutageJournalHost, AutoCloseable {
-  RemoteCalls<RecoveryHost> PROTOCOL =
-      new RemoteCalls<>(RecoveryHost.class, "lodestone-recover/1 ");
+  RemoteCalls<RecoveryHost> PROTOCOL = new RemoteCalls<>(RecoveryHost.class);
 
   /**
    * A machine's name, and its last recovery.

@@ -45,7 +45,7 @@ final class HostProtocolTest {
             Optional.empty(),
             List.of());
     String call =
-        "lodestone-recover/1 {\"method\": \"survey\", \"arguments\": [%s]}"
+        "lodestone-remote {\"build\": {\"version\": \"1\", \"commit\": \"unknown\"}, \"method\": \"survey\", \"arguments\": [%s]}"
             .formatted(JsonMappers.withOptionalsAndTimes().build().writeValueAsString(setup));
     StringWriter reply = new StringWriter();
 

@@ -1,7 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.api.BuildInfo;
-import io.lodestone.api.ShellWords;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.option.SshOptions;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -11,11 +11,10 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.relocation.Hosts;
 import io.lodestone.relocation.Layout;
+import io.lodestone.relocation.MemberDelivery;
 import io.lodestone.relocation.MigrationSpec;
 import io.lodestone.relocation.SshHosts;
 import io.lodestone.relocation.SshMachines;
-import io.lodestone.restore.machine.delivery.MemberDelivery;
-import io.lodestone.restore.machine.delivery.MemberRetirement;
 import io.lodestone.restore.machine.ssh.RemoteProgram;
 import java.io.IOException;
 import java.net.URI;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
 record MigrationHosts(MigrationSpec spec) {
   Hosts connect() {
     return new SshHosts(
-        host -> programOn(host).command("migrate receive --serve"), spec.run().timeoutOrDefault());
+        host -> programOn(host).command("remote migrate"), spec.run().timeoutOrDefault());
   }
 
   /** Copies this program to a machine that lacks this build. */
@@ -56,9 +55,10 @@ record MigrationHosts(MigrationSpec spec) {
     if (!hosts.isEmpty() && !spec.method().byMembers()) {
       migration.hosts(
           (member, directory) -> {
-            String host = hosts.get(members.indexOf(member));
-            MemberDelivery.send(
-                host, programOn(host).command("migrate receive --calls"), member, directory);
+            try (Hosts connections = connect()) {
+              MemberDelivery.send(
+                  connections, hosts.get(members.indexOf(member)), member, directory);
+            }
           });
     }
     spec.machines().retireCommand().ifPresent(migration::retireCommand);
@@ -101,14 +101,17 @@ record MigrationHosts(MigrationSpec spec) {
               .flatMap(member -> member.getPeerURLsList().stream())
               .toList();
     }
-    String arguments =
-        "migrate receive --calls"
-            + spec.machines()
-                .installation()
-                .map(name -> " --installation " + ShellWords.quote(name))
-                .orElse("");
-    for (String host : spec.machines().sourceHosts()) {
-      MemberRetirement.request(host, programOn(host).command(arguments), inUse);
+    try (Hosts hosts = connect()) {
+      for (String name : spec.machines().sourceHosts()) {
+        try {
+          hosts.run(name, host -> host.retireMember(spec.machines().installation(), inUse));
+        } catch (LodestoneException e) {
+          throw new LodestoneException(
+              "the old member on " + name + " could not be stopped (" + e.getMessage() + ")",
+              e.hint(),
+              e);
+        }
+      }
     }
   }
 }

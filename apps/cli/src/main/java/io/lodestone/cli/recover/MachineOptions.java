@@ -158,7 +158,7 @@ final class MachineOptions {
     List<String> lost = new ArrayList<>();
     for (String host : hosts) {
       try {
-        commands.putAll(remote.prepare(command, List.of(host), "recover --serve"));
+        commands.putAll(remote.prepare(command, List.of(host), "remote recover"));
       } catch (UnreachableHostsException e) {
         lost.add(host);
       }

@@ -12,7 +12,6 @@ import io.lodestone.cli.run.Runner;
 import io.lodestone.operator.client.StatefulSetRestore;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.RepositoryRequest;
-import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.server.DataDirectorySink;
 import java.io.BufferedReader;
@@ -130,10 +129,6 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
           "give root a new password: that of --user root and --password-file, or with --statefulset the release's")
   private boolean resetRootPassword;
 
-  @UsedBy({RecoverMode.SERVE})
-  @Option(names = "--serve", hidden = true, description = "run the steps sent by --hosts")
-  private boolean serve;
-
   @UsedBy({RecoverMode.RECOVER, RecoverMode.UNDO, RecoverMode.STATEFUL_SET})
   @Mixin
   private final AcceptOption accept = new AcceptOption();
@@ -157,9 +152,6 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
   private final OutputOption output = new OutputOption();
 
   private RecoverMode mode() {
-    if (serve) {
-      return RecoverMode.SERVE;
-    }
     if (statefulSet.isGiven()) {
       return RecoverMode.STATEFUL_SET;
     }
@@ -177,7 +169,7 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
 
   @Override
   public RepositoryRequest repositoryRequest() {
-    return serve ? RepositoryRequest.NONE : source.repositoryRequest();
+    return source.repositoryRequest();
   }
 
   /** These need no backup, so unusable settings must not stop them. */
@@ -194,7 +186,6 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
   @Override
   public Ending call() throws IOException, InterruptedException {
     return switch (mode()) {
-      case SERVE -> serve();
       case STATEFUL_SET -> recoverStatefulSet();
       case IF_NEEDED -> repair();
       case REHEARSE -> rehearsal.run(source, command, output);
@@ -202,12 +193,6 @@ public final class RecoverCommand implements Callable<Ending>, AccessOptions {
       case UNDO -> onMachines(new RecoveryUndo());
       case RECOVER -> onMachines(new ClusterRecovery(point, command.commandLine().getErr()));
     };
-  }
-
-  private Ending serve() throws IOException, InterruptedException {
-    Recovery.serve(
-        Machine.local(), DataDirectorySink::new, standardInput(), command.commandLine().getOut());
-    return Ending.COMPLETE;
   }
 
   private Ending repair() throws IOException, InterruptedException {

@@ -15,7 +15,6 @@ import picocli.CommandLine.ParameterException;
 
 /** The commands that share the name {@code recover}. Each option says which of them use it. */
 enum RecoverMode {
-  SERVE("--serve", ""),
   STATEFUL_SET(StatefulSetOption.NAME, ""),
   IF_NEEDED("--if-needed", ", which decides by itself"),
   REHEARSE("--rehearse", ", which tests a repository's newest point"),

@@ -9,7 +9,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Outcome;
 import io.lodestone.api.ShellWords;
 import io.lodestone.backup.config.RepositorySettings;
-import io.lodestone.backup.setup.AgentDelivery;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.setup.LocalCluster;
 import io.lodestone.backup.setup.MachineSetup;
@@ -180,9 +179,6 @@ public final class InitCommand implements Callable<Ending> {
           "also start the agent on these machines, over ssh; implies --service. If this machine has settings already, all of them are updated to those and to this build, or none")
   private List<String> hosts = List.of();
 
-  @Option(names = "--serve", hidden = true, description = "receive the settings sent by --hosts")
-  private boolean serve;
-
   @Option(
       names = "--dry-run",
       description = "with --statefulset, print the resources without changing anything")
@@ -204,13 +200,6 @@ public final class InitCommand implements Callable<Ending> {
     }
     SettingsLocation location = Program.of(command).settingsLocation();
     Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
-    if (serve) {
-      AgentDelivery.serve(
-          machines(file, location).receiver(),
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
-          command.commandLine().getOut());
-      return Ending.COMPLETE;
-    }
     if (plain && keyset.isPresent()) {
       throw misuse("--keyset and --no-encryption cannot be used together");
     }
@@ -301,15 +290,8 @@ public final class InitCommand implements Callable<Ending> {
 
   private MachineSetup machines(Path file, SettingsLocation location) {
     Machine machine = Machine.local();
-    String prefix = serve ? machine.hostName() + ": " : "";
     return new MachineSetup(
-        machine,
-        file,
-        name,
-        installation,
-        autoRepair,
-        location.environment(),
-        step -> say(prefix + step));
+        machine, file, name, installation, autoRepair, location.environment(), this::say);
   }
 
   private boolean hasSettingsForRepository(Path file) {
@@ -329,13 +311,11 @@ public final class InitCommand implements Callable<Ending> {
   private Map<String, List<String>> commandsOnHosts(Path file)
       throws IOException, InterruptedException {
     String arguments =
-        "init --serve"
-            + (autoRepair
-                ? " --auto-repair --cluster="
-                    + ShellWords.quote(name)
-                    + " --config="
-                    + ShellWords.quote(file.toString())
-                : "")
+        "remote init --cluster="
+            + ShellWords.quote(name)
+            + " --config="
+            + ShellWords.quote(file.toString())
+            + (autoRepair ? " --auto-repair" : "")
             + installation.map(unit -> " --installation=" + ShellWords.quote(unit)).orElse("");
     return remote.prepare(command, hosts, arguments);
   }

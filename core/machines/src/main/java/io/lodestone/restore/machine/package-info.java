@@ -7,7 +7,7 @@
  * {@code distribution}, {@code container} and {@code store}. They build on {@code os}, {@code
  * etcd}, {@code certificates}, {@code units} and {@code controlplane}. Above them, {@code find}
  * lists them all, {@code kept} knows the files that are backed up, and {@code repair} checks an
- * installed repair. {@code ssh} and {@code delivery} reach other machines.
+ * installed repair. {@code ssh} reaches other machines.
  */
 @NullMarked
 package io.lodestone.restore.machine;

@@ -3,9 +3,9 @@ package io.lodestone.restore.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.restore.machine.delivery.MemberRetirement;
 import io.lodestone.restore.machine.find.InstallationFinder;
 import io.lodestone.restore.machine.find.InstallationRecords;
+import io.lodestone.restore.machine.find.MemberRetirement;
 import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.find.PlatformsTest;
 import io.lodestone.restore.machine.os.Systemctl;

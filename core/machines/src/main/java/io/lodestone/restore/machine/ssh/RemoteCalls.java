@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.common.reflect.AbstractInvocationHandler;
 import com.google.common.reflect.Reflection;
+import io.lodestone.api.BuildInfo;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
@@ -23,11 +24,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +34,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the calls of an interface over the standard input and output of a command such as ssh:
  * one line of JSON for each call, and one for each result. Data, files and passwords travel only
- * there, so the other machine needs no credentials, and no command line has a secret.
+ * there, so the other machine needs no credentials, and no command line has a secret. Both machines
+ * must run the same build, so the calls have no version.
  */
 public final class RemoteCalls<T extends AutoCloseable> {
 
   private static final JsonMapper JSON =
       JsonMappers.withOptionalsAndTimes().addModule(Platforms.serviceTypes()).build();
+
+  /** Begins each line, since a login shell may print others. */
+  private static final String MARK = "lodestone-remote ";
+
+  /** The exit code of a build that does not know the command. */
+  private static final int USAGE_ERROR = 2;
 
   /** The replies to so many calls fit into a pipe, so neither side blocks the other. */
   private static final int MAX_UNANSWERED = 16;
@@ -53,9 +59,13 @@ public final class RemoteCalls<T extends AutoCloseable> {
   @Target(ElementType.METHOD)
   public @interface Pipelined {}
 
-  private record Call(String method, List<JsonNode> arguments) {}
+  private record Call(BuildInfo build, String method, List<JsonNode> arguments) {}
 
-  private record Reply(Optional<JsonNode> result, Optional<Failure> failure) {}
+  private record Reply(Optional<JsonNode> result, Optional<Failure> failure) {
+    static Reply of(Throwable cause) {
+      return new Reply(Optional.empty(), Optional.of(Failure.of(cause)));
+    }
+  }
 
   private record Failure(
       String message, String hint, boolean damage, List<RecoveryRemedy> remedies) {
@@ -82,36 +92,23 @@ public final class RemoteCalls<T extends AutoCloseable> {
   }
 
   private final Class<T> api;
-  private final String mark;
+  private final BuildInfo build;
 
-  /**
-   * Describes a protocol. The interface must not overload a method.
-   *
-   * @param mark begins each line, since a login shell may print others; it has the protocol's
-   *     version
-   */
-  public RemoteCalls(Class<T> api, String mark) {
+  /** The interface must not overload a method. */
+  public RemoteCalls(Class<T> api) {
+    this(api, BuildInfo.current());
+  }
+
+  RemoteCalls(Class<T> api, BuildInfo build) {
     this.api = api;
-    this.mark = mark;
+    this.build = build;
   }
 
   /** Starts a command that runs {@link #serve} on another machine. Its errors go to ours. */
   public T connect(String host, List<String> command) throws IOException {
-    return Reflection.newProxy(api, new Client(host, start(command)));
-  }
-
-  /** The same, but ends the command after a time, since ssh does not notice a dead machine. */
-  public T connect(String host, List<String> command, Duration limit) throws IOException {
-    Process process = start(command);
-    Future<?> unused =
-        Processes.onExit(process)
-            .completeOnTimeout(process, limit.toMillis(), TimeUnit.MILLISECONDS)
-            .thenAccept(late -> late.toHandle().destroy());
+    Process process =
+        RootPrograms.trusted(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     return Reflection.newProxy(api, new Client(host, process));
-  }
-
-  private static Process start(List<String> command) throws IOException {
-    return RootPrograms.trusted(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
   private final class Client extends AbstractInvocationHandler {
@@ -138,7 +135,9 @@ public final class RemoteCalls<T extends AutoCloseable> {
       }
       Call call =
           new Call(
-              method.getName(), Stream.of(arguments).<JsonNode>map(JSON::valueToTree).toList());
+              build,
+              method.getName(),
+              Stream.of(arguments).<JsonNode>map(JSON::valueToTree).toList());
       boolean pipelined = method.isAnnotationPresent(Pipelined.class);
       while (unanswered > (pipelined ? MAX_UNANSWERED : 0)) {
         Reply unused = awaitReply();
@@ -180,6 +179,9 @@ public final class RemoteCalls<T extends AutoCloseable> {
           Processes.onExit(process).completeOnTimeout(process, 2, TimeUnit.SECONDS).join();
       if (!hasAnswered && !ending.isAlive()) {
         RemoteProgram.requireLogin(host, ending.exitValue());
+        if (ending.exitValue() == USAGE_ERROR) {
+          return Failure.of(otherBuild("another build")).on(host);
+        }
       }
       return new LodestoneException(
               "the connection to " + host + " was closed; see the messages above",
@@ -191,25 +193,32 @@ public final class RemoteCalls<T extends AutoCloseable> {
   /** Answers calls until the input ends. */
   public void serve(T host, BufferedReader in, Writer out) throws IOException {
     for (String line = in.readLine(); line != null; line = in.readLine()) {
-      if (!line.startsWith(mark)) {
-        throw otherBuild();
+      if (!line.startsWith(MARK)) {
+        throw new IOException("the input is not a call of another machine");
       }
-      send(out, answer(host, JSON.readValue(line.substring(mark.length()), Call.class)));
+      send(out, answer(host, JSON.readValue(line.substring(MARK.length()), Call.class)));
     }
   }
 
-  private static LodestoneException otherBuild() {
+  private static LodestoneException otherBuild(String builds) {
     return new LodestoneException(
-        "the calling machine runs a different build of Lodestone",
-        "install the same build on both machines, and run the command again");
+            "Lodestone there is " + builds, "install the same build on both machines")
+        .remediedBy(RecoveryRemedy.COPY_PROGRAM);
+  }
+
+  /** A library that runs without the program does not know its commit. */
+  private boolean isOtherBuild(BuildInfo caller) {
+    return !caller.equals(build)
+        && Stream.of(caller, build).noneMatch(one -> one.commit().equals(BuildInfo.UNKNOWN));
   }
 
   private Reply answer(T host, Call call) throws IOException {
-    Method method =
-        Stream.of(api.getMethods())
-            .filter(one -> one.getName().equals(call.method()))
-            .findFirst()
-            .orElseThrow(RemoteCalls::otherBuild);
+    Optional<Method> found =
+        Stream.of(api.getMethods()).filter(one -> one.getName().equals(call.method())).findFirst();
+    if (isOtherBuild(call.build()) || found.isEmpty()) {
+      return Reply.of(otherBuild(build + ", but this is " + call.build()));
+    }
+    Method method = found.get();
     method.setAccessible(true); // The interface need not be public.
     Object[] arguments = new Object[method.getParameterCount()];
     for (int i = 0; i < arguments.length; i++) {
@@ -222,21 +231,20 @@ public final class RemoteCalls<T extends AutoCloseable> {
           Optional.ofNullable(method.invoke(host, arguments)).map(JSON::valueToTree),
           Optional.empty());
     } catch (ReflectiveOperationException e) {
-      return new Reply(
-          Optional.empty(), Optional.of(Failure.of(Objects.requireNonNullElse(e.getCause(), e))));
+      return Reply.of(Objects.requireNonNullElse(e.getCause(), e));
     }
   }
 
   private void send(Writer out, Object message) throws IOException {
-    out.write(mark + JSON.writeValueAsString(message) + "\n");
+    out.write(MARK + JSON.writeValueAsString(message) + "\n");
     out.flush();
   }
 
   private Optional<Reply> nextReply(BufferedReader in) throws IOException {
     for (String line = in.readLine(); line != null; line = in.readLine()) {
-      int start = line.indexOf(mark);
+      int start = line.indexOf(MARK);
       if (start >= 0) {
-        return Optional.of(JSON.readValue(line.substring(start + mark.length()), Reply.class));
+        return Optional.of(JSON.readValue(line.substring(start + MARK.length()), Reply.class));
       }
     }
     return Optional.empty();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.api.BuildInfo;
 import io.lodestone.sandbox.JavaProgram;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -11,15 +12,15 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.StringReader;
+import java.io.StringWriter;
 import java.io.Writer;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
 final class RemoteCallsTest {
-  private static final RemoteCalls<Sum> PROTOCOL = new RemoteCalls<>(Sum.class, "sum/1 ");
+  private static final RemoteCalls<Sum> PROTOCOL = new RemoteCalls<>(Sum.class);
 
   interface Sum extends Closeable {
     @RemoteCalls.Pipelined
@@ -69,18 +70,36 @@ final class RemoteCallsTest {
   }
 
   @Test
-  void refusesInputOfEarlierBuildWithoutPrintingIt() {
+  void refusesOtherInputWithoutPrintingIt() {
     BufferedReader input = new BufferedReader(new StringReader("{\"settings\": \"secret\"}"));
 
     assertThatThrownBy(() -> PROTOCOL.serve(new Server(), input, Writer.nullWriter()))
-        .hasMessage("the calling machine runs a different build of Lodestone");
+        .hasMessage("the input is not a call of another machine");
   }
 
   @Test
-  void endsSilentCommandAtTimeLimit() throws Exception {
-    List<String> silent = List.of("sh", "-c", "while read -r line; do :; done");
-    try (Sum sum = PROTOCOL.connect("far", silent, Duration.ofMillis(100))) {
-      assertThatThrownBy(sum::reset).hasMessageContaining("the connection to far was closed");
+  void refusesBuildThatDoesNotKnowTheCommand() throws Exception {
+    try (Sum sum = PROTOCOL.connect("far", List.of("sh", "-c", "exit 2"))) {
+      assertThatThrownBy(sum::reset).hasMessage("far: Lodestone there is another build");
     }
+  }
+
+  @Test
+  void refusesCallOfAnotherBuildBeforeRunningIt() throws Exception {
+    Server server = new Server();
+    BuildInfo own = new BuildInfo("1.0", "aaa");
+    String call =
+        "lodestone-remote {\"build\": {\"version\": \"1.0\", \"commit\": \"%s\"},"
+            + " \"method\": \"add\", \"arguments\": [%d]}\n";
+    String calls =
+        call.formatted("bbb", 1) + call.formatted("aaa", 10) + call.formatted("unknown", 100);
+    StringWriter replies = new StringWriter();
+
+    new RemoteCalls<>(Sum.class, own)
+        .serve(server, new BufferedReader(new StringReader(calls)), replies);
+
+    assertThat(server.reset()).isEqualTo(110);
+    assertThat(replies.toString())
+        .containsOnlyOnce("is 1.0 (commit aaa), but this is 1.0 (commit bbb)");
   }
 }

@@ -1,12 +1,12 @@
-package io.lodestone.restore.machine.delivery;
+package io.lodestone.relocation;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.relocation.host.Host;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** Brings the data directory of a new member to its machine, and starts the member. Stateless. */
@@ -15,18 +15,18 @@ public final class MemberDelivery {
 
   private MemberDelivery() {}
 
-  /** Runs {@code command}, which calls {@link MemberReceiver#serve} on {@code host}. */
-  public static void send(String host, List<String> command, MemberSpec member, Path dataDirectory)
+  /** May be repeated; a machine that has these data does not get them again. */
+  public static void send(Hosts hosts, String host, MemberSpec member, Path dataDirectory)
       throws IOException, InterruptedException {
     Path data = dataDirectory.resolve("member");
     String identity =
         member.peerUrls().get(0) + " " + Files.getLastModifiedTime(data.resolve("snap/db"));
-    try (MemberHost receiver = MemberHost.PROTOCOL.connect(host, command)) {
-      if (receiver.offer(identity)) {
-        sendFiles(data, receiver);
-        receiver.publish(identity);
+    try {
+      if (hosts.ask(host, receiver -> receiver.offerData(identity))) {
+        sendFiles(data, hosts, host);
+        hosts.run(host, receiver -> receiver.publishData(identity));
       }
-      receiver.start();
+      hosts.run(host, Host::startOnData);
     } catch (LodestoneException e) {
       throw new LodestoneException(
           "member "
@@ -41,15 +41,19 @@ public final class MemberDelivery {
     }
   }
 
-  private static void sendFiles(Path data, MemberHost receiver) throws IOException {
+  /** Each chunk is a call of its own, since a timeout applies to each. */
+  private static void sendFiles(Path data, Hosts hosts, String host)
+      throws IOException, InterruptedException {
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         try (InputStream in = Files.newInputStream(file)) {
-          byte[] chunk;
+          int length;
           do {
-            chunk = in.readNBytes(CHUNK_BYTES);
-            receiver.append(data.relativize(file).toString(), chunk);
-          } while (chunk.length == CHUNK_BYTES);
+            byte[] chunk = in.readNBytes(CHUNK_BYTES);
+            hosts.run(
+                host, receiver -> receiver.appendData(data.relativize(file).toString(), chunk));
+            length = chunk.length;
+          } while (length == CHUNK_BYTES);
         }
       }
     }

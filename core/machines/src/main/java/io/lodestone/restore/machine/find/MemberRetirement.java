@@ -1,42 +1,20 @@
-package io.lodestone.restore.machine.delivery;
+package io.lodestone.restore.machine.find;
 
 import com.google.common.base.Joiner;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.find.InstallationFinder;
-import io.lodestone.restore.machine.find.Platforms;
 import io.lodestone.restore.machine.platform.MemberDescription;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Stops an old member for good, over a command such as ssh. Its data stay. Stateless. */
+/** Stops an old member for good. Its data stay. Stateless. */
 public final class MemberRetirement {
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
-
   private MemberRetirement() {}
-
-  /**
-   * Runs {@code command}, which calls {@link MemberReceiver#serve} on {@code host}.
-   *
-   * @param inUse the peer URLs of the members that must keep running
-   */
-  public static void request(String host, List<String> command, List<String> inUse)
-      throws IOException, InterruptedException {
-    try (MemberHost receiver = MemberHost.PROTOCOL.connect(host, command, TIMEOUT)) {
-      receiver.retire(inUse);
-    } catch (LodestoneException e) {
-      throw new LodestoneException(
-          "the old member on " + host + " could not be stopped (" + e.getMessage() + ")",
-          e.hint(),
-          e);
-    }
-  }
 
   /** Stops and disables the machine's member, unless {@code inUse} has one of its peer URLs. */
   public static void retire(Machine machine, Optional<String> unit, List<String> inUse)

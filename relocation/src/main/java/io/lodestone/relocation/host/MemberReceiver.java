@@ -1,4 +1,4 @@
-package io.lodestone.restore.machine.delivery;
+package io.lodestone.relocation.host;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.machine.Installation;
@@ -10,56 +10,33 @@ import io.lodestone.restore.root.Draft;
 import io.lodestone.restore.root.FileOwners;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.revisions.files.DurableFiles;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 
 /**
- * Answers {@link MemberDelivery} and {@link MemberRetirement} on the member's machine. Nothing that
- * was on the machine is deleted. Confined to one thread.
+ * Takes the data directory of a new member, and starts that member. Nothing that was on the machine
+ * is deleted. Confined to one thread.
  */
-@NullMarked
-public final class MemberReceiver implements MemberHost {
+final class MemberReceiver {
   /** Is in a delivered {@code member} directory, and has the line that identifies it. */
   private static final String RECEIPT = "lodestone-delivery";
 
   private final Machine machine;
-  private final Optional<String> unit;
   private Optional<Installation> offered = Optional.empty();
   private Optional<Draft> draft = Optional.empty();
 
-  private MemberReceiver(Machine machine, Optional<String> unit) {
+  MemberReceiver(Machine machine) {
     this.machine = machine;
-    this.unit = unit;
   }
 
-  /**
-   * Answers calls until the input ends.
-   *
-   * @param unit which member, if the machine has several
-   */
-  public static void serve(Machine machine, Optional<String> unit, BufferedReader in, Writer out)
-      throws IOException {
-    MemberReceiver receiver = new MemberReceiver(machine, unit);
-    try {
-      PROTOCOL.serve(receiver, in, out);
-    } finally {
-      receiver.discardDraft();
-    }
-  }
-
-  @Override
-  public boolean offer(String identity) throws IOException, InterruptedException {
-    Installation installation = new InstallationFinder(machine).find(unit);
+  boolean offer(String identity) throws IOException, InterruptedException {
+    Installation installation = new InstallationFinder(machine).find(Optional.empty());
     requireSuitable(machine, installation, identity.split(" ", -1)[0]);
     offered = Optional.of(installation);
     RootFiles.requireNoForeignLink(data());
@@ -81,8 +58,7 @@ public final class MemberReceiver implements MemberHost {
     return false;
   }
 
-  @Override
-  public void append(String path, byte[] bytes) throws IOException {
+  void append(String path, byte[] bytes) throws IOException {
     Path inside = Path.of(path).normalize();
     Path file = partial().resolve(inside);
     if (inside.isAbsolute() || inside.startsWith("..")) {
@@ -92,8 +68,7 @@ public final class MemberReceiver implements MemberHost {
     RootFiles.append(file, bytes);
   }
 
-  @Override
-  public void publish(String identity) throws IOException {
+  void publish(String identity) throws IOException {
     append(RECEIPT, identity.getBytes(StandardCharsets.UTF_8));
     Optional<String> user = offered.orElseThrow().user();
     try (Stream<Path> files = Files.walk(partial())) {
@@ -110,21 +85,15 @@ public final class MemberReceiver implements MemberHost {
     discardDraft();
   }
 
-  private void discardDraft() throws IOException {
+  void discardDraft() throws IOException {
     if (draft.isPresent()) {
       draft.get().close();
       draft = Optional.empty();
     }
   }
 
-  @Override
-  public void start() throws IOException, InterruptedException {
+  void start() throws IOException, InterruptedException {
     offered.orElseThrow().member().start(machine);
-  }
-
-  @Override
-  public void retire(List<String> inUse) throws IOException, InterruptedException {
-    MemberRetirement.retire(machine, unit, inUse);
   }
 
   private Path data() {
