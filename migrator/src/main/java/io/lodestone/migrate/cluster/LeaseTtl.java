@@ -1,7 +1,10 @@
 package io.lodestone.migrate.cluster;
 
+import io.lodestone.api.KeyText;
+import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.revisions.LeasePolicy;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a cluster's leader reports about a lease. Immutable.
@@ -19,8 +22,27 @@ public record LeaseTtl(long grantedSeconds, long remainingSeconds, long term, Li
   /** The remaining TTL that a held lease gets: ten years. */
   public static final long HOLD_SECONDS = LeasePolicy.HOLD_SECONDS;
 
+  /** etcd grants no longer lease. */
+  private static final long LONGEST_TTL_SECONDS = 9_000_000_000L;
+
   public LeaseTtl {
     keys = List.copyOf(keys);
+  }
+
+  /**
+   * Empty if the member was gaining or losing the leadership. Older releases then report 292 years
+   * for every lease, which would pass for a hold.
+   */
+  static Optional<LeaseTtl> of(LeaseTimeToLiveResponse answer) {
+    if (answer.getTTL() > LONGEST_TTL_SECONDS) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new LeaseTtl(
+            answer.getGrantedTTL(),
+            answer.getTTL(),
+            answer.getHeader().getRaftTerm(),
+            answer.getKeysList().stream().limit(NAMED_KEYS).map(KeyText::of).toList()));
   }
 
   public boolean exists() {

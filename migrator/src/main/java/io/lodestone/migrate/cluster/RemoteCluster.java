@@ -149,7 +149,7 @@ public final class RemoteCluster implements Cluster {
         Maps.transformValues(
             Interrupts.call(() -> new LeaseReader(connection).readWithKeys(leases)),
             answer ->
-                LeaseTtls.of(answer)
+                LeaseTtl.of(answer)
                     .orElseThrow(() -> new StoreException(ErrorCode.LEADER_CHANGED))));
   }
 

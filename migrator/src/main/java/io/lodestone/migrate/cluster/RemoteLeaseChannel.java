@@ -222,7 +222,7 @@ final class RemoteLeaseChannel implements LeaseChannel {
     @Override
     public void onNext(LeaseTimeToLiveResponse response) {
       cluster.requireOwnAnswer(response, member); // gRPC passes a failure on to onError.
-      result = LeaseTtls.of(response);
+      result = LeaseTtl.of(response);
     }
 
     @Override

@@ -113,21 +113,6 @@ public final class ColdMigration {
         }
       };
     }
-
-    /** Returns a source with these data that also knows its Raft index. */
-    static Source of(Source data, RaftIndexReader index) {
-      return new Source() {
-        @Override
-        public RevisionStream open() throws IOException, InterruptedException {
-          return data.open();
-        }
-
-        @Override
-        public OptionalLong lastRaftIndex() throws IOException {
-          return index.read();
-        }
-      };
-    }
   }
 
   /** Supplies {@link Source#lastRaftIndex}. */

@@ -30,15 +30,6 @@ public record MigrationActivity(
     problems = List.copyOf(Objects.requireNonNullElse(problems, List.of()));
   }
 
-  /** An activity without problems. */
-  public MigrationActivity(
-      Instant at,
-      String waitingFor,
-      Optional<RemainingClients> clients,
-      Optional<RollbackForecast> rollback) {
-    this(at, waitingFor, clients, rollback, List.of());
-  }
-
   /**
    * What a rollback would meet now.
    *

@@ -56,11 +56,6 @@ public final class V2Migration {
    * @param members client URLs of the source, which serves v2
    * @param destination the caller closes it
    */
-  V2Migration(List<URI> members, EtcdConnection destination, V2Mapping mapping) {
-    this(members, TlsOptions.ofPlatform(), destination, mapping);
-  }
-
-  /** The same with TLS files for the source. */
   public V2Migration(
       List<URI> members, TlsOptions tls, EtcdConnection destination, V2Mapping mapping) {
     this.source = new V2Reader(members, tls);

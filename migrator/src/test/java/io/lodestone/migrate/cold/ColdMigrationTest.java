@@ -44,7 +44,7 @@ final class ColdMigrationTest {
 
   /** Without the source's Raft index, a move with a password sends 20,000 more requests. */
   private static ColdMigration.Source withRaftIndex(ColdMigration.Source data) {
-    return ColdMigration.Source.of(data, () -> OptionalLong.of(1_000));
+    return ColdMigration.Source.of(data, () -> false, () -> OptionalLong.of(1_000));
   }
 
   private ColdMigration migration(EtcdCluster destination, MigrationListener listener) {

@@ -6,6 +6,7 @@ import io.lodestone.concurrent.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ final class ActivityFileTest {
 
   private void publish(Instant at) throws IOException {
     new ActivityFile(folder, Scheduler.system())
-        .write(new MigrationActivity(at, "a request", Optional.empty(), Optional.empty()));
+        .write(
+            new MigrationActivity(at, "a request", Optional.empty(), Optional.empty(), List.of()));
   }
 }

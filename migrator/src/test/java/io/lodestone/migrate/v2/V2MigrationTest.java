@@ -12,6 +12,7 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.TlsOptions;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
@@ -80,6 +81,7 @@ final class V2MigrationTest {
   private V2Migration migration(String path, String prefix, boolean directories) {
     return new V2Migration(
         List.of(v2()),
+        TlsOptions.ofPlatform(),
         destination,
         new V2Mapping(path, ByteString.copyFromUtf8(prefix), directories));
   }
@@ -170,7 +172,11 @@ final class V2MigrationTest {
         .hasMessageContaining("Key not found");
     URI without = URI.create("http://" + fresh.endpoints().get(0));
     V2Migration none =
-        new V2Migration(List.of(without), destination, new V2Mapping("", ByteString.EMPTY, false));
+        new V2Migration(
+            List.of(without),
+            TlsOptions.ofPlatform(),
+            destination,
+            new V2Mapping("", ByteString.EMPTY, false));
     assertThatThrownBy(() -> none.operation(false).run(Consent.NONE).result())
         .hasMessageContaining("404");
   }
