@@ -1,42 +1,66 @@
 package io.lodestone.settings;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.lodestone.api.FailureText;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.StringWriter;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Reads text files that people have saved. Accepts UTF-8, and UTF-16 as PowerShell writes it, with
- * or without a byte order mark. Refuses other encodings, because their letters could only be
- * guessed. Stateless.
+ * Reads text files that people have saved: in UTF-8, or in UTF-16 with a byte order mark, as
+ * PowerShell writes it. Refuses other encodings, because their letters could only be guessed.
+ * Stateless.
  */
 public final class TextFile {
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
+  /** Stands for bytes that are not text. UTF-16 without its mark is full of it. */
+  private static final String NOT_TEXT = "\0";
+
   private static final int MOST_CREDENTIAL_MIB = 16;
 
   private TextFile() {}
 
   /** The complete text, without a byte order mark. */
   public static String read(Path file) throws IOException {
-    return decode(Files.readAllBytes(file), file.toString());
+    return checked(ascii(Files.readAllBytes(file)), file.toString());
   }
 
   /**
-   * The text of a file in which only ASCII matters, as in PEM files. The rest may be in any
-   * encoding.
+   * The text of a file in which only ASCII matters, as in PEM files. Bytes that are not text become
+   * the character NUL.
    */
   public static String readAscii(Path file) throws IOException {
-    byte[] bytes = credentials(file);
-    Charset charset = charset(bytes);
-    return new String(
-        bytes, charset.equals(StandardCharsets.UTF_8) ? StandardCharsets.ISO_8859_1 : charset);
+    return ascii(credentials(file));
+  }
+
+  /** The same for the content of a file. */
+  public static String ascii(byte[] content) throws IOException {
+    StringWriter text = new StringWriter();
+    asciiReader(new ByteArrayInputStream(content)).transferTo(text);
+    return text.toString();
+  }
+
+  /** The same for a stream. */
+  public static Reader asciiReader(InputStream content) throws IOException {
+    BOMInputStream in =
+        BOMInputStream.builder()
+            .setInputStream(content)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get();
+    Charset charset = in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : UTF_8;
+    return new InputStreamReader(
+        in, charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(NOT_TEXT));
   }
 
   /**
@@ -46,7 +70,7 @@ public final class TextFile {
    */
   public static String secret(Path file, String shown) {
     try {
-      return decode(credentials(file), shown)
+      return checked(readAscii(file), shown)
           .lines()
           .findFirst()
           .filter(line -> !line.isEmpty())
@@ -90,51 +114,14 @@ public final class TextFile {
         : "check the path and its permissions";
   }
 
-  private static String decode(byte[] bytes, String shown) {
-    Charset charset = charset(bytes);
-    try {
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
-    } catch (CharacterCodingException e) {
+  private static String checked(String text, String shown) {
+    int wrong = text.indexOf(NOT_TEXT);
+    if (wrong >= 0) {
       throw new InvalidConfigException(
-          shown
-              + " is not "
-              + charset
-              + (charset.equals(StandardCharsets.UTF_8) ? line(bytes) : ""),
-          "save it as UTF-8; 'iconv -f WINDOWS-1252 -t UTF-8' converts a file saved on Windows",
-          e);
+          shown + " is not UTF-8 (line " + text.substring(0, wrong + 1).lines().count() + ")",
+          "save it as UTF-8, or as UTF-16 with a byte order mark; 'iconv -f WINDOWS-1252 -t UTF-8'"
+              + " converts a file saved on Windows");
     }
-  }
-
-  /**
-   * Detects the encoding. ASCII in UTF-16 has a zero in every other byte, which text in UTF-8 never
-   * has.
-   */
-  private static Charset charset(byte[] bytes) {
-    if (bytes.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    int first = bytes[0] & 0xff;
-    int second = bytes[1] & 0xff;
-    if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return (first == 0xfe && second == 0xff) || (first == 0 && second != 0)
-        ? StandardCharsets.UTF_16BE
-        : StandardCharsets.UTF_8;
-  }
-
-  /** The line of the first byte that is not valid UTF-8. */
-  private static String line(byte[] bytes) {
-    ByteBuffer rest = ByteBuffer.wrap(bytes);
-    var unused =
-        StandardCharsets.UTF_8
-            .newDecoder()
-            .decode(rest, java.nio.CharBuffer.allocate(bytes.length), true);
-    int line = 1;
-    for (int i = 0; i < rest.position(); i++) {
-      line += bytes[i] == '\n' ? 1 : 0;
-    }
-    return " (line " + line + ")";
+    return text;
   }
 }

@@ -24,13 +24,26 @@ final class TextFileTest {
   }
 
   @Test
-  void unicodeIsReadWithAndWithoutAByteOrderMark() throws IOException {
+  void readsUtf8AndUtf16WithByteOrderMark() throws IOException {
     for (Charset charset :
         List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      assertThat(TextFile.read(save(TEXT, charset))).isEqualTo(TEXT);
       assertThat(TextFile.read(save('\uFEFF' + TEXT, charset))).isEqualTo(TEXT);
     }
+    assertThat(TextFile.read(save(TEXT + '\uFFFD', StandardCharsets.UTF_8))).startsWith(TEXT);
     assertThat(TextFile.read(save("", StandardCharsets.UTF_8))).isEmpty();
+  }
+
+  /** Such bytes are valid UTF-8, and would make another password. */
+  @Test
+  void refusesUtf16WithoutByteOrderMark() throws IOException {
+    for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+      Path file = save("password\n", charset);
+      assertThatThrownBy(() -> TextFile.secret(file, "it"))
+          .hasMessage("it is not UTF-8 (line 1)")
+          .extracting(e -> ((InvalidConfigException) e).hint())
+          .asString()
+          .contains("byte order mark");
+    }
   }
 
   @Test

@@ -1,9 +1,10 @@
 package io.lodestone.restore.archive;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.UnsupportedRecipientStanzaException;
+import com.exceptionfactory.jagged.framework.armor.ArmoredDecodingException;
 import com.exceptionfactory.jagged.framework.armor.ArmoredDecryptingChannelFactory;
 import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
@@ -11,10 +12,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
@@ -24,6 +24,8 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.io.input.ReaderInputStream;
+import org.apache.commons.io.input.UnixLineEndingInputStream;
 
 /** Decrypts age files with the X25519 identities in a file. No message shows an identity. */
 final class AgeDecryption {
@@ -53,10 +55,7 @@ final class AgeDecryption {
     try {
       return Channels.newInputStream(
           factory.newDecryptingChannel(
-              new FillingChannel(
-                  format == ArchiveFormat.ARMORED_AGE
-                      ? new ArmorInput(new BufferedInputStream(in))
-                      : in),
+              new FillingChannel(format == ArchiveFormat.ARMORED_AGE ? armor(in) : in),
               identities(file)));
     } catch (UnsupportedRecipientStanzaException e) {
       throw new LodestoneException(
@@ -65,9 +64,24 @@ final class AgeDecryption {
                   + " passphrase, an SSH key or a plugin, decrypt it with age first",
               e)
           .remediedBy(RestoreRemedy.NAME_AGE_IDENTITY);
+    } catch (ArmoredDecodingException e) {
+      throw new IOException(
+          "its armor is cut off, or has blanks or other additions in its lines", e);
     } catch (GeneralSecurityException e) {
       throw new IOException("its age header is invalid", e);
     }
+  }
+
+  /** Returns the armor as age writes it: in ASCII, with line feeds, and from its first line on. */
+  private static InputStream armor(InputStream saved) throws IOException {
+    PushbackReader text = new PushbackReader(TextFile.asciiReader(saved));
+    int first = text.read();
+    while (Character.isWhitespace(first)) {
+      first = text.read();
+    }
+    text.unread(first);
+    return new UnixLineEndingInputStream(
+        ReaderInputStream.builder().setReader(text).setCharset(US_ASCII).get(), false);
   }
 
   private static List<RecipientStanzaReader> identities(Path file) {
@@ -103,8 +117,7 @@ final class AgeDecryption {
           "save it in a file, and pass that file");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] saved = in.readNBytes(MAX_IDENTITY_FILE_BYTES);
-      return new String(new ArmorInput(new ByteArrayInputStream(saved)).readAllBytes(), ISO_8859_1);
+      return TextFile.ascii(in.readNBytes(MAX_IDENTITY_FILE_BYTES));
     } catch (IOException e) {
       throw new InvalidConfigException(
           "cannot read the age identities in " + file, TextFile.hint(e), e);

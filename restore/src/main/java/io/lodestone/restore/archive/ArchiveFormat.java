@@ -3,8 +3,8 @@ package io.lodestone.restore.archive;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.primitives.Bytes;
+import io.lodestone.settings.TextFile;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -78,8 +78,7 @@ enum ArchiveFormat {
     if (has(head, 0, "age-encryption.org/".getBytes(US_ASCII))) {
       return AGE;
     }
-    byte[] armor = new ArmorInput(new ByteArrayInputStream(head)).readAllBytes();
-    if (has(armor, 0, "-----BEGIN AGE ENCRYPTED FILE-----".getBytes(US_ASCII))) {
+    if (TextFile.ascii(head).stripLeading().startsWith("-----BEGIN AGE ENCRYPTED FILE-----")) {
       return ARMORED_AGE;
     }
     if (has(head, TAR_MAGIC_OFFSET, "ustar".getBytes(US_ASCII))) {

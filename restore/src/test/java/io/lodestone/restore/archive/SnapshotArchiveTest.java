@@ -126,6 +126,13 @@ final class SnapshotArchiveTest {
   }
 
   @Test
+  void namesBlanksInArmor() throws IOException {
+    byte[] armor = new String(fixture("armored.age"), UTF_8).replace("\n", " \n").getBytes(UTF_8);
+
+    assertThatThrownBy(archive(armor)::unpack).hasMessageContaining("has blanks");
+  }
+
+  @Test
   void linesOfAnIdentityMayEndWithCarriageReturnsAlone() throws IOException {
     Files.writeString(
         folder.resolve("identity.txt"),

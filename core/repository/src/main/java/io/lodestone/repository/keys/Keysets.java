@@ -6,7 +6,6 @@ import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -75,9 +74,8 @@ public final class Keysets {
    * Whether reading a keyset with this content, in any encoding, may contact a key service with the
    * credentials of this process.
    */
-  public static boolean isWrapped(byte[] content) {
-    return WrappedKeyset.isWrapped(
-        new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
+  public static boolean isWrapped(byte[] content) throws IOException {
+    return WrappedKeyset.isWrapped(TextFile.ascii(content));
   }
 
   private static Path file(String reference) {

@@ -58,10 +58,10 @@ final class WrappingKeyTest {
   }
 
   @Test
-  void aWrappedKeysetIsRecognizedInEveryEncoding() {
+  void recognizesWrappedKeysetInEveryEncoding() throws Exception {
     for (Charset charset :
         List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
-      assertThat(Keysets.isWrapped("{\"wrappedBy\": \"\"}".getBytes(charset))).isTrue();
+      assertThat(Keysets.isWrapped("\uFEFF{\"wrappedBy\": \"\"}".getBytes(charset))).isTrue();
       assertThat(Keysets.isWrapped(Keyset.generate().toJson().getBytes(charset))).isFalse();
     }
   }
