@@ -1,21 +1,13 @@
 package io.lodestone.backup.status;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.tls.PemFiles;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,8 +16,6 @@ import org.jspecify.annotations.NullMarked;
 public final class CertificateExpiry {
   public static final String HINT = "renew it, or the backup stops";
   private static final Duration WARNING = Duration.ofDays(14);
-  private static final Pattern PEM =
-      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
 
   private CertificateExpiry() {}
 
@@ -56,19 +46,10 @@ public final class CertificateExpiry {
 
   private static List<Instant> ends(Path file) {
     try {
-      List<Instant> ends = new ArrayList<>();
-      Matcher block = PEM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-      while (block.find()) {
-        X509Certificate certificate =
-            (X509Certificate)
-                CertificateFactory.getInstance("X.509")
-                    .generateCertificate(
-                        new ByteArrayInputStream(
-                            block.group().getBytes(StandardCharsets.ISO_8859_1)));
-        ends.add(certificate.getNotAfter().toInstant());
-      }
-      return ends;
-    } catch (IOException | CertificateException e) {
+      return PemFiles.certificates(file).stream()
+          .map(one -> one.getNotAfter().toInstant())
+          .toList();
+    } catch (LodestoneException e) {
       return List.of(); // The connection reports a file that it cannot use.
     }
   }

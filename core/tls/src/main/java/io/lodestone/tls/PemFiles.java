@@ -5,188 +5,213 @@ import io.lodestone.settings.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.cert.CRLException;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.openssl.PEMException;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads certificates, private keys and lists of revoked certificates, in every form that openssl
- * writes. If a file cannot be used, throws a {@link LodestoneException} that names the file.
- * Stateless.
+ * Reads certificates, keys and lists of revoked certificates in PEM. Text around the blocks, and
+ * blocks of other types, are skipped, as etcd does. If a file cannot be used, throws a {@link
+ * LodestoneException} that names the file. Stateless.
  */
+@NullMarked
 public final class PemFiles {
+  private static final String FORM =
+      ", in UTF-8, and with each -----BEGIN at the start of a line; ";
+  private static final String CERTIFICATE_HINT =
+      "provide a readable PEM file with at least one certificate"
+          + FORM
+          + "'openssl x509 -inform der -in old -out new' converts a binary one";
   private static final String KEY_HINT =
-      "provide an unencrypted PEM key: PKCS#8, PKCS#1 or SEC1; 'openssl pkey -in old"
-          + " -out new' converts one";
-
-  private static final Pattern BLOCK =
-      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+      "provide an unencrypted PEM key: PKCS#8, PKCS#1 or SEC1"
+          + FORM
+          + "'openssl pkey -in old -out new' converts one";
 
   private static final String CERTIFICATE = "(X509 )?CERTIFICATE";
-  private static final String REVOCATIONS = "X509 CRL";
 
   private PemFiles() {}
 
-  private interface PemSource<T> {
-    T read() throws IOException;
+  private interface Reading<T> {
+    T read() throws IOException, GeneralSecurityException;
   }
 
-  /**
-   * The certificates in a file, at least one. Other blocks of the file, such as a private key, are
-   * skipped.
-   */
+  /** The certificates in a file, at least one. */
   public static List<X509Certificate> certificates(Path file) {
-    return certificates(() -> contents(file, CERTIFICATE), "certificate file " + file);
+    String origin = "certificate file " + file;
+    return certificates(read(origin, CERTIFICATE_HINT, () -> TextFile.readAscii(file)), origin);
   }
 
   /** The same for PEM text that is part of another file, which {@code origin} names. */
   public static List<X509Certificate> certificates(String text, String origin) {
-    return certificates(() -> blocks(text, CERTIFICATE), origin);
+    return read(origin, CERTIFICATE_HINT, () -> atLeastOne(findCertificates(text, origin)));
   }
 
-  private static List<X509Certificate> certificates(
-      PemSource<List<ByteArrayInputStream>> source, String origin) {
-    try {
-      List<X509Certificate> found = new ArrayList<>();
-      for (ByteArrayInputStream encoded : source.read()) {
-        factory().generateCertificates(encoded).stream()
-            .map(X509Certificate.class::cast)
-            .forEach(found::add);
-      }
-      if (found.isEmpty()) {
-        throw new CertificateException("it contains none");
-      }
-      return found;
-    } catch (IOException | CertificateException | IllegalArgumentException e) {
-      throw new LodestoneException(
-          origin + " cannot be read: " + reason(e),
-          "provide a readable PEM file with at least one certificate",
-          e);
-    }
+  /** The certificates in any text, which may have none. Fails if one is damaged. */
+  public static List<X509Certificate> findCertificates(String text, String origin) {
+    return read(
+        origin,
+        CERTIFICATE_HINT,
+        () -> {
+          List<X509Certificate> found = new ArrayList<>();
+          for (byte[] encoded : new Blocks(text, CERTIFICATE).contents()) {
+            found.add(certificate(encoded));
+          }
+          return found;
+        });
   }
 
   /** Skips the certificates that Java cannot parse, which a bundle for other programs may have. */
   static List<X509Certificate> usableCertificates(Path file) {
-    return certificates(
-        () -> contents(file, CERTIFICATE).stream().filter(PemFiles::isCertificate).toList(),
-        "certificate file " + file);
+    return read(
+        "certificate file " + file,
+        CERTIFICATE_HINT,
+        () ->
+            atLeastOne(
+                new Blocks(TextFile.readAscii(file), CERTIFICATE)
+                    .contents().stream().flatMap(encoded -> usable(encoded).stream()).toList()));
   }
 
-  private static boolean isCertificate(ByteArrayInputStream encoded) {
-    byte[] bytes = encoded.readAllBytes();
-    encoded.reset();
+  private static Optional<X509Certificate> usable(byte[] encoded) {
     try {
-      return !factory().generateCertificates(new ByteArrayInputStream(bytes)).isEmpty();
+      return Optional.of(certificate(encoded));
     } catch (CertificateException e) {
-      return false;
+      return Optional.empty(); // A server that needs this authority is refused.
     }
   }
 
-  /**
-   * The content of all blocks of one kind, in DER; the complete file if it is not PEM. Text around
-   * them is left out, as Go does.
-   */
-  private static List<ByteArrayInputStream> contents(Path file, String kind) throws IOException {
-    String text = TextFile.readAscii(file);
-    if (!text.contains("-----BEGIN ")) {
-      return List.of(new ByteArrayInputStream(Files.readAllBytes(file)));
+  private static X509Certificate certificate(byte[] encoded) throws CertificateException {
+    return (X509Certificate) factory().generateCertificate(new ByteArrayInputStream(encoded));
+  }
+
+  private static <T> List<T> atLeastOne(List<T> found) throws IOException {
+    if (found.isEmpty()) {
+      throw new IOException("it contains none");
     }
-    return blocks(text, kind);
+    return found;
   }
 
-  private static List<ByteArrayInputStream> blocks(String text, String kind) {
-    return BLOCK
-        .matcher(text)
-        .results()
-        .filter(block -> block.group(1).matches(kind))
-        .map(block -> Base64.getMimeDecoder().decode(block.group(2)))
-        .map(ByteArrayInputStream::new)
-        .toList();
-  }
-
-  /** The first private key of the file; everything before it is skipped. */
-  static PrivateKey privateKey(Path file) {
-    return privateKey(() -> TextFile.readAscii(file), "key file " + file);
+  /** The first unencrypted private key of the file. */
+  public static PrivateKey privateKey(Path file) {
+    String origin = "key file " + file;
+    return privateKey(read(origin, KEY_HINT, () -> TextFile.readAscii(file)), origin);
   }
 
   /** The same for PEM text that is part of another file, which {@code origin} names. */
   public static PrivateKey privateKey(String text, String origin) {
-    return privateKey(() -> text, origin);
+    return findPrivateKey(text, origin)
+        .orElseThrow(
+            () ->
+                new LodestoneException(origin + " contains no unencrypted private key", KEY_HINT));
   }
 
-  private static PrivateKey privateKey(PemSource<String> text, String origin) {
-    try {
-      for (MatchResult block : BLOCK.matcher(text.read()).results().toList()) {
-        if (block.group(1).endsWith("PRIVATE KEY")) {
-          Optional<PrivateKey> key = privateKey(block.group());
-          if (key.isPresent()) {
-            return key.get();
+  /** The first unencrypted private key in any text. Fails if it is damaged. */
+  public static Optional<PrivateKey> findPrivateKey(String text, String origin) {
+    return read(
+        origin,
+        KEY_HINT,
+        () -> {
+          Blocks keys = new Blocks(text, "(RSA |EC |DSA )?PRIVATE KEY");
+          for (Object key = keys.readObject(); key != null; key = keys.readObject()) {
+            Object part = key instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : key;
+            if (part instanceof PrivateKeyInfo plain) {
+              return Optional.of(new JcaPEMKeyConverter().getPrivateKey(plain));
+            }
           }
-        }
-      }
-    } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-      // Bouncy Castle throws the last of these if the content is not Base64.
-      throw new LodestoneException(origin + " cannot be read: " + reason(e), KEY_HINT, e);
-    }
-    throw new LodestoneException(origin + " contains no unencrypted private key", KEY_HINT);
+          return Optional.empty();
+        });
   }
 
-  /** Reads one private key. Empty if it is encrypted. */
-  private static Optional<PrivateKey> privateKey(String block) throws IOException {
-    try (PEMParser parser = new PEMParser(new StringReader(block))) {
-      Object part = parser.readObject();
-      if (part instanceof PEMKeyPair pair) {
-        return Optional.of(converted(pair.getPrivateKeyInfo()));
-      }
-      return part instanceof PrivateKeyInfo key ? Optional.of(converted(key)) : Optional.empty();
-    }
+  /** The first public key of the file, which may be that of a certificate. */
+  public static PublicKey publicKey(Path file) {
+    return read(
+        "key file " + file,
+        "provide a PEM file with a public key or a certificate",
+        () -> {
+          Object first =
+              new Blocks(TextFile.readAscii(file), "(RSA )?PUBLIC KEY|" + CERTIFICATE).readObject();
+          Object part =
+              first instanceof X509CertificateHolder c ? c.getSubjectPublicKeyInfo() : first;
+          if (part instanceof SubjectPublicKeyInfo key) {
+            return new JcaPEMKeyConverter().getPublicKey(key);
+          }
+          throw new IOException("it contains no public key");
+        });
   }
 
-  private static PrivateKey converted(PrivateKeyInfo key) throws PEMException {
-    return new JcaPEMKeyConverter().getPrivateKey(key);
-  }
-
-  /** Reads a list of revoked certificates in PEM or DER. */
+  /** Reads a list of revoked certificates. Like etcd's, it may also be in DER. */
   public static X509CRL revocations(Path file) {
-    try {
-      List<ByteArrayInputStream> found = contents(file, REVOCATIONS);
-      if (found.isEmpty()) {
-        throw new CRLException("it contains none");
-      }
-      return (X509CRL) factory().generateCRL(found.get(0));
-    } catch (IOException | CRLException | CertificateException | IllegalArgumentException e) {
-      throw new LodestoneException(
-          "the certificate revocation list " + file + " cannot be read: " + reason(e),
-          "provide a readable list, as written by 'openssl ca -gencrl'",
-          e);
-    }
+    return read(
+        "the certificate revocation list " + file,
+        "provide a readable list, as written by 'openssl ca -gencrl'",
+        () -> {
+          List<byte[]> lists = new Blocks(TextFile.readAscii(file), "X509 CRL").contents();
+          byte[] encoded = lists.isEmpty() ? Files.readAllBytes(file) : lists.get(0);
+          return (X509CRL) factory().generateCRL(new ByteArrayInputStream(encoded));
+        });
   }
 
-  /** The reason for a failure. The JDK's messages for files are often only the path. */
-  private static String reason(Exception failure) {
-    return failure instanceof FileSystemException unread
-        ? TextFile.reason(unread)
-        : failure.getMessage();
+  private static <T> T read(String origin, String hint, Reading<T> reading) {
+    try {
+      return reading.read();
+    } catch (IOException e) {
+      throw new LodestoneException(origin + " cannot be read: " + TextFile.reason(e), hint, e);
+    } catch (GeneralSecurityException | IllegalArgumentException | IllegalStateException e) {
+      // Bouncy Castle throws the last of these if a block is not Base64.
+      throw new LodestoneException(origin + " cannot be read: " + e.getMessage(), hint, e);
+    }
   }
 
   private static CertificateFactory factory() throws CertificateException {
     return CertificateFactory.getInstance("X.509");
+  }
+
+  /**
+   * Reads only the blocks of some types. The parser alone fails at a type that it does not know.
+   */
+  private static final class Blocks extends PEMParser {
+    private final String types;
+
+    /**
+     * @param types a regular expression
+     */
+    Blocks(String text, String types) {
+      super(new StringReader(text));
+      this.types = types;
+    }
+
+    @Override
+    public @Nullable PemObject readPemObject() throws IOException {
+      PemObject block = super.readPemObject();
+      while (block != null && !block.getType().matches(types)) {
+        block = super.readPemObject();
+      }
+      return block;
+    }
+
+    List<byte[]> contents() throws IOException {
+      List<byte[]> contents = new ArrayList<>();
+      for (PemObject block = readPemObject(); block != null; block = readPemObject()) {
+        contents.add(block.getContent());
+      }
+      return contents;
+    }
   }
 }

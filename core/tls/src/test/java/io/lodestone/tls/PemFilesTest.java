@@ -37,12 +37,13 @@ final class PemFilesTest {
 
   /** As `cat`, openssl's -text and PowerShell make them. */
   @Test
-  void oneFileMayHoldBothWithTextAroundThemInAnyEncoding() throws Exception {
+  void readsCertificateAndKeyFromOneFileWithOtherText() throws Exception {
     String certificate = Files.readString(identity.certificate());
     String key = Files.readString(identity.key());
+    String other = "-----BEGIN DH PARAMETERS-----\nAAAA\n-----END DH PARAMETERS-----\n";
     for (Charset charset :
-        List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-      for (String both : List.of(key + certificate, certificate + key)) {
+        List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+      for (String both : List.of(key + other + certificate, other + certificate + key)) {
         Path file =
             save("Inhaber: G\u00e4rtnerei\r\n" + both.replace("\n", "\r\n") + "Ende\r\n", charset);
         assertThat(PemFiles.certificates(file))
@@ -53,10 +54,12 @@ final class PemFilesTest {
   }
 
   @Test
-  void aCertificateMayBeInDer() throws Exception {
+  void explainsHowToConvertCertificateInDer() throws Exception {
     byte[] der = PemFiles.certificates(identity.certificate()).get(0).getEncoded();
     Path file = Files.write(folder.resolve("certificate.der"), der);
-    assertThat(PemFiles.certificates(file)).hasSize(1);
+    assertThatThrownBy(() -> PemFiles.certificates(file))
+        .isInstanceOfSatisfying(
+            LodestoneException.class, e -> assertThat(e.hint()).contains("-inform der"));
   }
 
   @Test

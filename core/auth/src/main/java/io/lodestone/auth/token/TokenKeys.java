@@ -1,7 +1,10 @@
 package io.lodestone.auth.token;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.tls.PemFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -25,16 +28,27 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
  * in etcd's {@code --auth-token} name. With a public key alone, tokens can only be verified.
  * Immutable.
  */
-record TokenKeys(Optional<KeyFile> publicFile, Optional<KeyFile> privateFile) {
+record TokenKeys(Optional<Path> publicFile, Optional<Path> privateFile) {
   private static final String MISSING = "auth: missing key data";
 
   /** The only key of HMAC: all bytes of the file {@code priv-key}, whatever its length. */
   byte[] secret() {
-    byte[] secret = privateFile.map(KeyFile::bytes).orElse(new byte[0]);
+    byte[] secret = privateFile.map(TokenKeys::bytes).orElse(new byte[0]);
     if (secret.length == 0) {
       throw new LodestoneException(MISSING, "set priv-key to a file with the secret");
     }
     return secret;
+  }
+
+  private static byte[] bytes(Path file) {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw new LodestoneException(
+          "the token key " + file + " cannot be read: " + e.getMessage(),
+          "set a readable file in --auth-token",
+          e);
+    }
   }
 
   boolean canSign() {
@@ -70,11 +84,11 @@ record TokenKeys(Optional<KeyFile> publicFile, Optional<KeyFile> privateFile) {
   /** The public key, and the private key if one was given. */
   private KeyPair pair() {
     if (privateFile.isEmpty()) {
-      return new KeyPair(publicFile.orElseThrow(TokenKeys::missing).publicKey(), null);
+      return new KeyPair(PemFiles.publicKey(publicFile.orElseThrow(TokenKeys::missing)), null);
     }
-    PrivateKey secret = privateFile.get().privateKey();
+    PrivateKey secret = PemFiles.privateKey(privateFile.get());
     PublicKey open = PublicHalf.of(secret);
-    if (publicFile.isPresent() && !publicFile.get().publicKey().equals(open)) {
+    if (publicFile.isPresent() && !PemFiles.publicKey(publicFile.get()).equals(open)) {
       throw new LodestoneException(
           "auth: public and private keys don't match", "provide both halves of the same key pair");
     }

@@ -6,6 +6,7 @@ import io.lodestone.auth.TokenProvider;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -81,8 +82,8 @@ public record TokenSpec(String type, Map<String, String> options) {
     return new JwtTokenProvider(method.algorithm(keys), keys.canSign(), ttl, clock);
   }
 
-  private Optional<KeyFile> file(String name) {
-    return option(name).map(path -> new KeyFile(FilePaths.parse(path)));
+  private Optional<Path> file(String name) {
+    return option(name).map(FilePaths::parse);
   }
 
   private Optional<String> option(String name) {

@@ -155,7 +155,7 @@ class JwtTokenProviderTest {
         "sign-method=RS256,priv-key=" + one + ",pub-key=" + other,
         "auth: public and private keys don't match");
     refused("sign-method=ES256,priv-key=" + one, "the sign-method needs an EC key");
-    refused("sign-method=RS256,priv-key=" + other, "no usable private key");
+    refused("sign-method=RS256,priv-key=" + other, "no unencrypted private key");
     assertThatThrownBy(
             () ->
                 TokenSpec.parse("basic").open(Duration.ZERO, new SecureRandom(), Clock.systemUTC()))

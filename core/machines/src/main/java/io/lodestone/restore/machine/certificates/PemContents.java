@@ -9,7 +9,6 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 
@@ -17,20 +16,14 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 public record PemContents(List<X509Certificate> certificates, List<PrivateKey> keys) {
   public static final PemContents NONE = new PemContents(List.of(), List.of());
 
-  /** Does not match within a quoted string of YAML or JSON, whose line breaks are escaped. */
-  private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----(?!\\\\)");
-
-  private static final Pattern PLAIN_KEY =
-      Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----(?!\\s*Proc-Type|\\\\)");
-
   /**
    * Reads any text. Fails with a hint that names {@code origin} if a certificate or key in it is
    * damaged.
    */
   public static PemContents of(String text, String origin) {
     return new PemContents(
-        CERTIFICATE.matcher(text).find() ? PemFiles.certificates(text, origin) : List.of(),
-        PLAIN_KEY.matcher(text).find() ? List.of(PemFiles.privateKey(text, origin)) : List.of());
+        PemFiles.findCertificates(text, origin),
+        PemFiles.findPrivateKey(text, origin).stream().toList());
   }
 
   /** Writes certificates or keys as PEM. */
