@@ -1,12 +1,14 @@
 package io.lodestone.backup.notify;
 
-import io.lodestone.concurrent.Backoff;
+import dev.failsafe.RetryPolicyBuilder;
+import io.lodestone.concurrent.Retries;
 import io.lodestone.concurrent.Threads;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,27 +53,25 @@ final class Outbox implements AutoCloseable {
 
   /** Delivers on the caller's thread, and returns false after so many failed attempts. */
   boolean sendNow(Notification notification, int attempts) throws InterruptedException {
-    for (int attempt = 1; !trySend(notification); attempt++) {
-      if (attempt == attempts) {
-        return false;
-      }
-      TimeUnit.MILLISECONDS.sleep(firstPause.toMillis());
-    }
-    return true;
+    return Retries.get(
+        Retries.<Boolean>upTo(attempts).handleResult(false).withDelay(firstPause),
+        () -> trySend(notification));
   }
 
   private void deliver(Notification notification) {
-    Backoff backoff = Backoff.doubling(firstPause, LONGEST_PAUSE);
+    AtomicInteger attempts = new AtomicInteger(1);
+    RetryPolicyBuilder<Boolean> policy =
+        Retries.<Boolean>upTo(Retries.UNLIMITED)
+            .handleResult(false)
+            .abortIf(any -> attempts.get() >= ATTEMPTS_WHILE_OTHERS_WAIT && !waiting.isEmpty())
+            .onRetry(any -> attempts.incrementAndGet())
+            .withBackoff(firstPause, LONGEST_PAUSE);
     try {
-      for (int attempt = 1; !trySend(notification); attempt++) {
-        if (attempt >= ATTEMPTS_WHILE_OTHERS_WAIT && !waiting.isEmpty()) {
-          LOG.atError()
-              .addKeyValue("receiver", receiver.name())
-              .addKeyValue("text", notification.summary())
-              .log("giving up on a notification");
-          return;
-        }
-        TimeUnit.MILLISECONDS.sleep(backoff.next().toMillis());
+      if (!Retries.get(policy, () -> trySend(notification))) {
+        LOG.atError()
+            .addKeyValue("receiver", receiver.name())
+            .addKeyValue("text", notification.summary())
+            .log("giving up on a notification");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -13,7 +13,7 @@ import io.lodestone.api.replicapb.ReplicaResponse;
 import io.lodestone.api.replicapb.ReplicaStatusRequest;
 import io.lodestone.api.replicapb.ResumeRequest;
 import io.lodestone.api.replicapb.RollForwardRequest;
-import io.lodestone.concurrent.Backoff;
+import io.lodestone.concurrent.Retries;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.time.Duration;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -220,17 +219,11 @@ public final class ReplicaControl {
           endpoint + " is no replica: it is a member of a cluster, or was promoted and restarted",
           "name the address at which the replica serves");
     }
-    Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return accepted(replica.ask(endpoint, method, request, LONGEST_COMMAND));
-      } catch (UnavailableException e) {
-        if (attempt == ATTEMPTS) {
-          throw e;
-        }
-        TimeUnit.MILLISECONDS.sleep(backoff.next().toMillis());
-      }
-    }
+    return Retries.get(
+        Retries.<ReplicaResponse>upTo(ATTEMPTS)
+            .handle(UnavailableException.class)
+            .withBackoff(FIRST_PAUSE, LONGEST_PAUSE),
+        () -> accepted(replica.ask(endpoint, method, request, LONGEST_COMMAND)));
   }
 
   private static ReplicaResponse accepted(ReplicaResponse response) {

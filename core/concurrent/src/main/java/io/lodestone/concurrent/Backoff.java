@@ -5,9 +5,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
 
 /**
- * Computes the pauses between failed attempts: exponential backoff with jitter. The nominal pause
- * grows by a constant factor up to a limit. Jitter changes each pause by up to a tenth either way,
- * so that clients that failed together do not retry together.
+ * Computes the pauses between failed attempts, for a loop that does other work meanwhile or keeps
+ * its own clock. A call that is only repeated uses {@link Retries}.
+ *
+ * <p>The pauses are an exponential backoff with jitter. The nominal pause grows by a constant
+ * factor up to a limit. Jitter changes each pause by up to a tenth either way, so that clients that
+ * failed together do not retry together.
  *
  * <p>With {@code Backoff.doubling(ofSeconds(1), ofSeconds(3))}, the first pause is 0.9 to 1.1 s,
  * the second 1.8 to 2.2 s, and each further one 2.7 to 3.3 s. Confined to one thread.

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.concurrent.Backoff;
+import io.lodestone.concurrent.Retries;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,21 +104,18 @@ public final class ApiServerClient {
 
   /** All requests can be repeated: a second creation finds that the object exists. */
   private ApiResponse send(HttpRequest.Builder request) {
-    Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
-    for (int attempt = 1; ; attempt++) {
-      try {
-        ApiResponse response = read(connection.send(request));
-        if (!OVERLOADED.contains(response.status()) || attempt == ATTEMPTS) {
-          return response;
-        }
-      } catch (IOException e) {
-        if (attempt == ATTEMPTS || e instanceof SSLException || e instanceof HttpTimeoutException) {
-          throw unreachable(e);
-        }
-      } catch (InterruptedException e) {
-        throw interrupted();
-      }
-      pause(backoff.next());
+    try {
+      return Retries.get(
+          Retries.<ApiResponse>upTo(ATTEMPTS)
+              .handleResultIf(response -> OVERLOADED.contains(response.status()))
+              .handle(IOException.class)
+              .abortOn(e -> e instanceof SSLException || e instanceof HttpTimeoutException)
+              .withBackoff(FIRST_PAUSE, LONGEST_PAUSE),
+          () -> read(connection.send(request)));
+    } catch (IOException e) {
+      throw unreachable(e);
+    } catch (InterruptedException e) {
+      throw interrupted();
     }
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.restore.machine.kubeadm;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Retries;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.Remark;
@@ -10,11 +11,11 @@ import io.lodestone.restore.machine.controlplane.StaticPod;
 import io.lodestone.restore.machine.etcd.EtcdSettings;
 import io.lodestone.restore.machine.os.YamlNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Points a restored {@code kubeadm-config} at the etcd that the API server uses now. After a
@@ -36,20 +37,20 @@ public record KubeadmConfigUpdate(Machine machine, Installation installation) {
       return Optional.empty();
     }
     Map<String, String> flags = server.get().flags();
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return update(flags).map(Remark::fact);
-      } catch (IOException | LodestoneException e) {
-        if (attempt == ATTEMPTS || !machine.hasProgram("kubectl")) {
-          return Optional.of(
-              Remark.undone(
-                  "cannot check kubeadm-config: " + FailureText.reason(e),
-                  "if etcd has moved since the point, make its section etcd match --etcd-servers="
-                      + flags.get("etcd-servers")
-                      + " before the next upgrade: kubectl -n kube-system edit configmap kubeadm-config"));
-        }
-      }
-      TimeUnit.SECONDS.sleep(2);
+    try {
+      return Retries.get(
+              Retries.<Optional<String>>upTo(machine.hasProgram("kubectl") ? ATTEMPTS : 1)
+                  .handleIf(e -> e instanceof IOException || e instanceof LodestoneException)
+                  .withDelay(Duration.ofSeconds(2)),
+              () -> update(flags))
+          .map(Remark::fact);
+    } catch (IOException | LodestoneException e) {
+      return Optional.of(
+          Remark.undone(
+              "cannot check kubeadm-config: " + FailureText.reason(e),
+              "if etcd has moved since the point, make its section etcd match --etcd-servers="
+                  + flags.get("etcd-servers")
+                  + " before the next upgrade: kubectl -n kube-system edit configmap kubeadm-config"));
     }
   }
 

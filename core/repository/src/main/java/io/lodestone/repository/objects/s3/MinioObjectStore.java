@@ -2,7 +2,7 @@ package io.lodestone.repository.objects.s3;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.concurrent.Backoff;
+import io.lodestone.concurrent.Retries;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.BucketProtection.State;
 import io.lodestone.repository.objects.FolderListing;
@@ -473,17 +473,24 @@ final class MinioObjectStore implements ObjectStore {
 
   private <T> T attempt(String action, Request<T> request) throws InterruptedIOException {
     requireCredentials(action);
-    Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return inItsRegion(request);
-      } catch (MinioException e) {
-        LodestoneException failure = failed(action, e);
-        if (!(failure instanceof UnreachableStoreException) || attempt == ATTEMPTS) {
-          throw failure;
-        }
-        pause(backoff.next().toMillis());
-      }
+    try {
+      return Retries.get(
+          Retries.<T>upTo(ATTEMPTS)
+              .handle(UnreachableStoreException.class)
+              .withBackoff(FIRST_PAUSE, LONGEST_PAUSE)
+              .withJitter(0.1),
+          () -> once(action, request));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting to try again");
+    }
+  }
+
+  private <T> T once(String action, Request<T> request) {
+    try {
+      return inItsRegion(request);
+    } catch (MinioException e) {
+      throw failed(action, e);
     }
   }
 
@@ -502,15 +509,6 @@ final class MinioObjectStore implements ObjectStore {
       provider.fetch();
     } catch (ProviderException e) {
       throw S3Failures.noCredentials(action + " in " + location(), S3Failures.SET_KEYS, e);
-    }
-  }
-
-  private static void pause(long millis) throws InterruptedIOException {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting to try again");
     }
   }
 
