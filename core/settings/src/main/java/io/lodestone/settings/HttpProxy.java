@@ -1,10 +1,13 @@
 package io.lodestone.settings;
 
+import java.net.Authenticator;
 import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** An HTTP proxy, and the login for it. Prints without the password. */
 @NullMarked
@@ -23,6 +26,18 @@ public record HttpProxy(InetSocketAddress address, Optional<Login> login) {
       "check the login in HTTPS_PROXY or HTTP_PROXY: http://USER:PASSWORD@HOST:PORT";
 
   public record Login(String user, String password) {
+    /** Gives this login to a proxy that asks for one, and never to a server. */
+    public Authenticator toAuthenticator() {
+      return new Authenticator() {
+        @Override
+        protected @Nullable PasswordAuthentication getPasswordAuthentication() {
+          return getRequestorType() == RequestorType.PROXY
+              ? new PasswordAuthentication(user, password.toCharArray())
+              : null;
+        }
+      };
+    }
+
     @Override
     public String toString() {
       return user + ":***";

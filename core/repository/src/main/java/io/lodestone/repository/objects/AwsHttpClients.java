@@ -68,11 +68,6 @@ public final class AwsHttpClients implements SdkHttpService {
         .isPresent();
   }
 
-  /** Returns a builder of clients that use no proxy, for a metadata server. */
-  public static Apache5HttpClient.Builder direct() {
-    return builder(Optional.empty(), Optional.empty());
-  }
-
   private static Optional<ProxyConfiguration> proxyOfBucket(Optional<URI> endpoint) {
     return proxy(
         endpoint.map(URI::getScheme).orElse("https"),

@@ -60,6 +60,11 @@ public final class FallbackProxySelector extends ProxySelector {
     // The client reports the failure, and there is no other proxy to choose.
   }
 
+  /** Whether the JVM's properties name a proxy for this server. */
+  public static boolean jvmHasProxy(URI server) {
+    return !ofJvm(server).equals(DIRECT);
+  }
+
   private static List<Proxy> ofJvm(URI uri) {
     ProxySelector jvm = ProxySelector.getDefault();
     return jvm == null ? DIRECT : jvm.select(uri);
@@ -73,7 +78,7 @@ public final class FallbackProxySelector extends ProxySelector {
 
   private Optional<HttpProxy> configured(URI server) {
     try {
-      return server.getHost() != null && ofJvm(server).equals(DIRECT)
+      return server.getHost() != null && !jvmHasProxy(server)
           ? variables.find(server)
           : Optional.empty();
     } catch (InvalidConfigException e) {

@@ -21,7 +21,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -86,11 +85,7 @@ final class S3ObjectStore implements ObjectStore, ReportsOverload {
    * @param pageKeys how many objects to list by one request
    */
   S3ObjectStore(BucketAddress address, Optional<ObjectStoreCredentials> credentials, int pageKeys) {
-    this(
-        address,
-        credentials,
-        pageKeys,
-        GoogleTokens.of(address, ClientEnvironment.variables(), Clock.systemUTC()));
+    this(address, credentials, pageKeys, GoogleTokens.of(address, ClientEnvironment.variables()));
   }
 
   S3ObjectStore(

@@ -11,20 +11,30 @@ import com.sun.net.httpserver.HttpServer;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
+import io.lodestone.settings.HttpProxy;
+import io.lodestone.testkit.CertificateAuthority;
+import io.lodestone.testkit.LoginProxy;
+import io.lodestone.tls.ReloadingKeyManager;
+import io.lodestone.tls.ReloadingTrustManager;
+import io.lodestone.tls.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
-import java.time.Clock;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +89,7 @@ final class GoogleTokensTest {
   }
 
   private static Optional<GoogleTokens> tokens(String address, Map<String, String> variables) {
-    return GoogleTokens.of(BucketAddress.ofS3(address), variables, Clock.systemUTC());
+    return GoogleTokens.of(BucketAddress.ofS3(address), variables);
   }
 
   private ObjectStore open(Map<String, String> variables) {
@@ -93,6 +103,11 @@ final class GoogleTokensTest {
   }
 
   private Map<String, String> keyFile(String type, KeyPair keys) throws IOException {
+    return keyFile(type, keys, "http://" + standIn());
+  }
+
+  private Map<String, String> keyFile(String type, KeyPair keys, String tokenServer)
+      throws IOException {
     String pem =
         "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
             .formatted(Base64.getMimeEncoder().encodeToString(keys.getPrivate().getEncoded()));
@@ -108,7 +123,11 @@ final class GoogleTokensTest {
                 "private_key",
                 pem,
                 "token_uri",
-                "http://" + standIn() + "/token"));
+                tokenServer + "/token",
+                "client_id",
+                "1",
+                "private_key_id",
+                "2"));
     return Map.of(GoogleTokens.KEY_VARIABLE, file.toString());
   }
 
@@ -138,8 +157,52 @@ final class GoogleTokensTest {
     assertThat(rsa.verify(Base64.getUrlDecoder().decode(parts[2]))).isTrue();
     JsonNode claims = JsonMappers.plain().readTree(Base64.getUrlDecoder().decode(parts[1]));
     assertThat(claims.path("iss").asText()).isEqualTo("backup@example.com");
-    assertThat(claims.path("aud").asText()).isEqualTo("http://" + standIn() + "/token");
+    assertThat(claims.path("scope").asText()).endsWith("/devstorage.read_write");
     assertThat(claims.path("exp").asLong() - claims.path("iat").asLong()).isEqualTo(3600);
+  }
+
+  @Test
+  void asksThroughProxyWithLoginAndPrivateAuthority() throws Exception {
+    CertificateAuthority authority = CertificateAuthority.named("private", folder);
+    CertificateAuthority.Identity identity = authority.issueEc("token-server");
+    SSLContext tls =
+        TlsContexts.of(
+            Optional.of(new ReloadingKeyManager(identity.certificate(), identity.key())),
+            ReloadingTrustManager.ofPlatform());
+    try (LoginProxy proxy = new LoginProxy(server.getAddress().getPort(), tls)) {
+      Map<String, String> variables =
+          new HashMap<>(keyFile("service_account", newKeys(), "https://" + proxy.hiddenAddress()));
+      variables.putAll(Map.of("https_proxy", proxy.url(), "no_proxy", ""));
+      variables.put("SSL_CERT_FILE", authority.caFile().toString());
+      // The JDK reads the property once.
+      List<String> command =
+          JavaProgram.command(
+              PrintToken.class, List.of("-D" + HttpProxy.DISABLED_TUNNEL_LOGINS + "="));
+      try (ChildProcess asking = ChildProcess.start(command, variables, folder.resolve("log"))) {
+        assertThat(asking.waitFor(60)).as(asking.output()).isZero();
+        assertThat(asking.output()).contains("token-1");
+      }
+      assertThat(proxy.sawLoginInTunnel()).isFalse();
+    }
+  }
+
+  static final class PrintToken {
+    public static void main(String[] arguments) {
+      String address = "s3://backups?endpoint=http://127.0.0.1:1&dialect=gcs";
+      System.out.println(tokens(address, System.getenv()).orElseThrow().token());
+    }
+  }
+
+  @Test
+  void quotesNothingOfDamagedKeyFile() throws Exception {
+    for (String text :
+        List.of("", "secret", "[\"secret\"]", "{\"type\": secret", "{\"type\": 1}")) {
+      Path file = Files.writeString(folder.resolve("key.json"), text);
+
+      assertThat(failureWith(Map.of(GoogleTokens.KEY_VARIABLE, file.toString())))
+          .contains("not the key of a service account")
+          .doesNotContain("secret");
+    }
   }
 
   @Test
