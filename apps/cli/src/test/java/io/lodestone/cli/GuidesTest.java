@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.cli.ctl.CtlBackups;
-import io.lodestone.cli.migrate.MigrationSettings;
+import io.lodestone.cli.migrate.MigrateOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.console.config.ConsoleConfigFile;
@@ -117,7 +117,7 @@ final class GuidesTest {
     assertThat(files)
         .filteredOn(MIGRATION_SETTINGS.asPredicate())
         .isNotEmpty()
-        .allSatisfy(yaml -> MigrationSettings.read(write(yaml)));
+        .allSatisfy(yaml -> MigrateOptions.read(write(yaml)));
   }
 
   /** {@code DocumentedPolicyTest} tries the policy of the storage guide on a server. */
@@ -141,7 +141,7 @@ final class GuidesTest {
   private static void readAgentSettings(String yaml) throws IOException {
     String whole = yaml.startsWith("console:") ? CLUSTERS + yaml : yaml;
     try {
-      new ConsoleConfigFile(write(whole), Map.of(), MigrationSettings::read).read();
+      new ConsoleConfigFile(write(whole), Map.of(), MigrateOptions::read).read();
     } catch (InvalidConfigException e) {
       throw new AssertionError(e.hint(), e);
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ScheduledTask;
-import io.lodestone.cli.migrate.MigrationSettings;
+import io.lodestone.cli.migrate.MigrateOptions;
 import io.lodestone.console.config.ConsoleConfigFile;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -145,7 +145,7 @@ final class SettingsReference {
       change.accept(section.isEmpty() ? root : root.withObject("/" + section.replace('.', '/')));
       Files.writeString(file, root.toPrettyString());
       return List.of(
-          new ConsoleConfigFile(file, Map.of(), MigrationSettings::read).read(),
+          new ConsoleConfigFile(file, Map.of(), MigrateOptions::read).read(),
           new AgentConfigFile(file, Map.of()).read());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

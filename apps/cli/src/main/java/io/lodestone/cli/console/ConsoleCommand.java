@@ -1,7 +1,7 @@
 package io.lodestone.cli.console;
 
 import io.lodestone.backup.config.RepositorySettings;
-import io.lodestone.cli.migrate.MigrationSettings;
+import io.lodestone.cli.migrate.MigrateOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
@@ -131,7 +131,7 @@ public final class ConsoleCommand implements Callable<Ending> {
     return new ConsoleConfigFile(
             file,
             AgentVariables.beside(file, program.access().environment()).applyToProcess(),
-            MigrationSettings::read)
+            MigrateOptions::read)
         .read();
   }
 

@@ -2,7 +2,7 @@ package io.lodestone.cli.demo;
 
 import com.google.common.io.Closer;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.cli.migrate.MigrationSettings;
+import io.lodestone.cli.migrate.MigrateOptions;
 import io.lodestone.console.Console;
 import io.lodestone.console.config.ConsoleConfigFile;
 import io.lodestone.repository.chain.Lineage;
@@ -82,7 +82,7 @@ final class ConsoleDemo {
       stage.print("  $ lodestone console --config " + settings);
       parts.register(
           Console.start(
-                  new ConsoleConfigFile(settings, Map.of(), MigrationSettings::read).read(),
+                  new ConsoleConfigFile(settings, Map.of(), MigrateOptions::read).read(),
                   POLL_INTERVAL,
                   links)
               ::close);

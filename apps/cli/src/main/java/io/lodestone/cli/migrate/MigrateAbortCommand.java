@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     footer = "  lodestone migrate abort --config migration.yaml")
 public final class MigrateAbortCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
-  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final MigrateOptions settings = new MigrateOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override

@@ -46,7 +46,7 @@ public final class MigrateInitCommand implements Callable<Ending> {
   @Spec
   private CommandSpec command;
 
-  @Mixin private final MigrationSettings settings = new MigrationSettings(Optional.empty());
+  @Mixin private final MigrateOptions settings = new MigrateOptions(Optional.empty());
   @Mixin private final OutputOption output = new OutputOption();
 
   @Option(
@@ -75,7 +75,7 @@ public final class MigrateInitCommand implements Callable<Ending> {
     Files.writeString(PrivateFiles.createFile(file), draft.text());
     MigrationOptions written;
     try {
-      written = MigrationSettings.read(file, Program.of(command).access());
+      written = MigrateOptions.read(file, Program.of(command).access());
     } catch (InvalidConfigException e) {
       Files.delete(file);
       throw new ParameterException(command.commandLine(), e.getMessage());

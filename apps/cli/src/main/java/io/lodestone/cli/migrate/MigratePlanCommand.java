@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
       "      --to-initial-cluster m1=http://10.0.1.1:2380 --to-data-dir /srv/new"
     })
 public final class MigratePlanCommand implements Callable<Ending> {
-  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final MigrateOptions settings = new MigrateOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override

@@ -41,7 +41,7 @@ public final class MigrateRunCommand implements Callable<Ending> {
   @Spec private CommandSpec command;
   @ParentCommand private MigrateCommand parent;
 
-  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final MigrateOptions settings = new MigrateOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Option(

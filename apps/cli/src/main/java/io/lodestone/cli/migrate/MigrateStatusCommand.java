@@ -53,8 +53,8 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class MigrateStatusCommand implements Callable<Ending> {
   /** If the default directory exists, it is meant, whatever the default file says. */
   @Mixin
-  private final MigrationSettings settings =
-      new MigrationSettings(
+  private final MigrateOptions settings =
+      new MigrateOptions(
           Optional.of(MigrationFileOption.DEFAULT_FILE)
               .filter(any -> Files.notExists(MigrationBuilder.DEFAULT_DIRECTORY)));
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options that all commands on a migration share. They complete its file. */
-public final class MigrationSettings implements AccessOptions {
+public final class MigrateOptions implements AccessOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
@@ -193,11 +193,11 @@ public final class MigrationSettings implements AccessOptions {
   private Optional<ConfiguredMigration> migration = Optional.empty();
 
   /** Takes {@code migration.yaml} of the working directory, unless the options name a migration. */
-  MigrationSettings() {
+  MigrateOptions() {
     this(Optional.of(MigrationFileOption.DEFAULT_FILE));
   }
 
-  MigrationSettings(Optional<Path> defaultFile) {
+  MigrateOptions(Optional<Path> defaultFile) {
     this.defaultFile = defaultFile;
   }
 
@@ -208,7 +208,7 @@ public final class MigrationSettings implements AccessOptions {
         new AccessResolver(
             SettingsLocation.here(),
             AccessRequest.selectingNothing(RepositoryRequest.NONE),
-            note -> LoggerFactory.getLogger(MigrationSettings.class).atInfo().log(note)));
+            note -> LoggerFactory.getLogger(MigrateOptions.class).atInfo().log(note)));
   }
 
   static MigrationOptions read(Path file, AccessResolver access) {

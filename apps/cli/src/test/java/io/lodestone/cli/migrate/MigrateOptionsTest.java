@@ -24,15 +24,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Reads a migration's settings from its options and its file. Nothing connects. */
-final class MigrationSettingsTest {
+final class MigrateOptionsTest {
   @TempDir Path folder;
 
   @Command
   private static final class Holder {
-    @Mixin private final MigrationSettings settings;
+    @Mixin private final MigrateOptions settings;
 
     Holder(Path defaultFile) {
-      settings = new MigrationSettings(Optional.of(defaultFile));
+      settings = new MigrateOptions(Optional.of(defaultFile));
     }
   }
 
@@ -50,7 +50,7 @@ final class MigrationSettingsTest {
   private MigrationSpec read(String... arguments) {
     CommandLine line = command();
     line.parseArgs(arguments);
-    MigrationSettings settings = line.<Holder>getCommand().settings;
+    MigrateOptions settings = line.<Holder>getCommand().settings;
     settings.complete(
         CommandAccess.resolverFor(line.getCommandSpec(), new SettingsLocation(Map.of(), folder)));
     return settings.migration().spec();
