@@ -1,5 +1,6 @@
 package io.lodestone.operator.backup;
 
+import com.google.common.base.CaseFormat;
 import io.lodestone.backup.config.ClusterSection;
 import io.lodestone.backup.config.ClusterSetting;
 import io.lodestone.operator.access.AccessSettings;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,30 +52,17 @@ record BackupSection(ClusterSection settings, List<String> fingerprints) {
         fingerprints);
   }
 
-  /** Returns the fields that refer to no other object. */
+  /** Returns the fields that have the name of a setting, and refer to no other object. */
   static Map<ClusterSetting, Object> valuesOf(EtcdBackupSpec spec) {
+    Map<?, ?> fields = ResourceJson.mapper().convertValue(spec, Map.class);
     Map<ClusterSetting, Object> values = new EnumMap<>(ClusterSetting.class);
-    spec.prefix().ifPresent(value -> values.put(ClusterSetting.PREFIX, value));
-    spec.flushInterval().ifPresent(value -> values.put(ClusterSetting.FLUSH_INTERVAL, value));
-    spec.flushSize().ifPresent(value -> values.put(ClusterSetting.FLUSH_SIZE, value));
-    spec.idleInterval().ifPresent(value -> values.put(ClusterSetting.IDLE_INTERVAL, value));
-    spec.hashInterval().ifPresent(value -> values.put(ClusterSetting.HASH_INTERVAL, value));
-    spec.hashMaxSize().ifPresent(value -> values.put(ClusterSetting.HASH_MAX_SIZE, value));
-    spec.quotaBytes().ifPresent(value -> values.put(ClusterSetting.QUOTA_BYTES, value));
-    spec.uploadRate().ifPresent(value -> values.put(ClusterSetting.UPLOAD_RATE, value));
-    spec.baseUploadRate().ifPresent(value -> values.put(ClusterSetting.BASE_UPLOAD_RATE, value));
-    spec.compressionLevel().ifPresent(value -> values.put(ClusterSetting.COMPRESSION_LEVEL, value));
-    spec.parallelUploads().ifPresent(value -> values.put(ClusterSetting.PARALLEL_UPLOADS, value));
-    spec.keep().ifPresent(value -> values.put(ClusterSetting.KEEP, value));
-    spec.reclaimAbove().ifPresent(value -> values.put(ClusterSetting.RECLAIM_ABOVE, value));
-    spec.compareSnapshots().ifPresent(value -> values.put(ClusterSetting.COMPARE_SNAPSHOTS, value));
-    spec.expirePredecessors()
-        .ifPresent(value -> values.put(ClusterSetting.EXPIRE_PREDECESSORS, value));
-    spec.massDeletions().ifPresent(value -> values.put(ClusterSetting.MASS_DELETIONS, value));
-    spec.accept().ifPresent(value -> values.put(ClusterSetting.ACCEPT, value));
-    spec.timeZone().ifPresent(value -> values.put(ClusterSetting.TIME_ZONE, value));
-    values.put(
-        ClusterSetting.SCHEDULES, ResourceJson.mapper().convertValue(spec.schedules(), Map.class));
+    for (ClusterSetting setting : EnumSet.complementOf(EnumSet.of(ClusterSetting.NOTIFY))) {
+      Object value =
+          fields.get(CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.LOWER_CAMEL, setting.name()));
+      if (value != null) {
+        values.put(setting, value);
+      }
+    }
     return values;
   }
 }
