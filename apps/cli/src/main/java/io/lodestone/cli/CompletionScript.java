@@ -2,88 +2,43 @@ package io.lodestone.cli;
 
 import io.lodestone.cli.Completion.Value;
 import io.lodestone.cli.Completion.Word;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Generates the script that lets a shell complete the program's command lines. The script first
- * finds out which command is being typed, from the words before the cursor.
+ * Generates the script that lets a shell complete the program's command lines. picocli writes that
+ * of bash. It has none for fish, and zsh could neither load its script from a package's folder nor
+ * show descriptions with it. These two first find out which command is being typed, from the words
+ * before the cursor.
  */
 enum CompletionScript {
   BASH {
-    /**
-     * Lists for each command the words that can follow it; {@code --output=table|json} stands for
-     * an option with two possible values.
-     */
     @Override
     String of(Completion program) {
-      return """
-      # Completes 'lodestone' in bash. Made by 'lodestone completion bash'.
-      _lodestone() {
-        local word=${COMP_WORDS[COMP_CWORD]} option=${COMP_WORDS[COMP_CWORD - 1]}
-        local command=lodestone offered='' known i IFS=$' \\t\\n'
-        # For bash, --option=value are three words.
-        if [[ $word == = ]]; then
-          word=''
-        elif [[ $option == = ]]; then
-          option=${COMP_WORDS[COMP_CWORD - 2]}
-        fi
-        for ((i = 1; i < COMP_CWORD; i++)); do
-          case "$command ${COMP_WORDS[i]}" in
-            %s) command+=" ${COMP_WORDS[i]}" ;;
-          esac
-        done
-        case $command in
-      %s  esac
-        COMPREPLY=()
-        for known in $offered; do
-          if [[ $known == "$option="* ]]; then
-            known=${known#*=}
-            if [[ $known == FILE ]]; then
-              compopt -o filenames 2>/dev/null
-              IFS=$'\\n'
-              COMPREPLY=($(compgen -f -- "$word"))
-            else
-              COMPREPLY=($(compgen -W "${known//|/ }" -- "$word"))
-            fi
-            return
-          fi
-        done
-        for known in $offered; do
-          known=${known%%%%=*}
-          # Options are shown once a dash is typed, or where nothing else can follow.
-          if [[ $known == "$word"* && ($word == -* || $known != -* || $offered == -*) ]]; then
-            COMPREPLY+=("$known")
-          fi
-        done
-      }
-      complete -F _lodestone lodestone
-      """
-          .formatted(
-              paths(program, "|"),
-              program
-                  .all()
-                  .map(
-                      command ->
-                          "    '" + command.path() + "') offered='" + words(command) + "' ;;\n")
-                  .collect(Collectors.joining()));
+      return AutoComplete.bash(program.name(), new CommandLine(spec(program)));
     }
 
-    private static String words(Completion command) {
-      return Stream.concat(
-              command.below().stream().map(Completion::name),
-              command.options().stream().map(option -> option.name() + taken(option)))
-          .collect(Collectors.joining(" "));
+    private static CommandSpec spec(Completion command) {
+      CommandSpec spec = CommandSpec.create().name(command.name());
+      command.options().forEach(option -> spec.addOption(spec(option)));
+      command.below().forEach(below -> spec.addSubcommand(below.name(), spec(below)));
+      return spec;
     }
 
-    private static String taken(Word option) {
-      return switch (option.value()) {
-        case NOTHING -> "";
-        case FILE -> "=FILE";
-        case CHOICE -> "=" + String.join("|", option.choices());
-        case ANYTHING -> "=";
-      };
+    private static OptionSpec spec(Word option) {
+      OptionSpec.Builder spec = OptionSpec.builder(option.name());
+      return (switch (option.value()) {
+            case NOTHING -> spec.type(boolean.class);
+            case FILE -> spec.type(Path.class);
+            case CHOICE -> spec.type(String.class).completionCandidates(option.choices());
+            case ANYTHING -> spec.type(String.class);
+          })
+          .build();
     }
   },
 

@@ -62,7 +62,7 @@ final class CompletionTest {
     try (Writer keys = typed.outputWriter(StandardCharsets.UTF_8)) {
       keys.write(begin);
       keys.write("lodestone back\tage\t--conf\tagent\\ set\t\n");
-      keys.write("lodestone backup get --keys-\t--output=js\t\n");
+      keys.write("lodestone backup get --keys-\t--output js\t\n");
       keys.write("lodestone store --data-d\tx\n");
       keys.flush();
       await()
@@ -72,7 +72,7 @@ final class CompletionTest {
                   assertThat(screen)
                       .content()
                       .containsPattern("<backup><agent><--config=?>?<?agent settings.yaml>")
-                      .contains("<backup><get><--keys-only><--output=json>")
+                      .contains("<backup><get><--keys-only><--output><json>")
                       .containsPattern("<store><--data-dir=?>?<?x>"));
       keys.write("exit\n");
     } finally {
