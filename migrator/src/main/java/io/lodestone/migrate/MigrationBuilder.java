@@ -25,70 +25,47 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class MigrationBuilder {
   public static final Path DEFAULT_DIRECTORY = Path.of("default.migration");
-  public static final FenceKind DEFAULT_FENCE = FenceKind.ALARM;
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
-  public static final Duration DEFAULT_POLL_INTERVAL = Duration.ofSeconds(1);
-  public static final Duration DEFAULT_LEASE_GRACE = Duration.ofSeconds(30);
 
   private final ClientOptions source;
   private final ClientOptions destination;
+  private final MigrationSettings settings;
   private Path directory = DEFAULT_DIRECTORY;
   private Optional<DestinationSeed> seed = Optional.empty();
-  private boolean running;
-  private boolean lateSeed;
-  private FenceKind fence = DEFAULT_FENCE;
-  private Hooks hooks = Hooks.NONE;
-  private boolean cutoverWhenSteady;
-  private boolean keepRollback;
-  private Duration timeout = DEFAULT_TIMEOUT;
-  private Duration pollInterval = DEFAULT_POLL_INTERVAL;
-  private Duration leaseGrace = DEFAULT_LEASE_GRACE;
   private Optional<ProxyFleet> proxies = Optional.empty();
   private Optional<ClientSwitch> clients = Optional.empty();
-  private MigrationMethod method = MigrationStrategy.DEFAULT.method();
-  private HashTiming hashTiming = MigrationStrategy.DEFAULT.hashTiming();
-  private boolean copyUsers;
-  private boolean keepsUsers;
   private Consent consent = Consent.NONE;
   private Optional<Path> commandDirectory = Optional.empty();
   private Optional<TlsOptions> peerTls = Optional.empty();
   private List<MemberSpec> newMembers = List.of();
   private Optional<MemberHosts> hosts = Optional.empty();
-  private Optional<String> retireCommand = Optional.empty();
   private Optional<SourceRetirement> retirement = Optional.empty();
   private Optional<Machines> machines = Optional.empty();
   private MigrationListener listener = MigrationListener.SILENT;
 
   MigrationBuilder(ClientOptions source, ClientOptions destination) {
+    this(source, destination, new MigrationSettings());
+  }
+
+  /** Begins with a copy of the settings that a command line or a file has given. */
+  public MigrationBuilder(
+      ClientOptions source, ClientOptions destination, MigrationSettings settings) {
     this.source = source;
     this.destination = destination;
+    this.settings = settings.copy();
   }
 
   MigrationBuilder(MigrationOptions options) {
-    this(options.source(), options.destination());
+    this(options.source(), options.destination(), options.settings());
     directory = options.directory();
     seed = options.seed();
-    method = options.strategy().method();
-    hashTiming = options.strategy().hashTiming();
-    copyUsers = options.strategy().copyUsers();
-    peerTls = options.strategy().peerTls();
-    newMembers = options.strategy().newMembers();
-    hosts = options.strategy().hosts();
-    retireCommand = options.strategy().retireCommand();
-    retirement = options.strategy().retirement();
-    machines = options.strategy().machines();
-    running = seed.isEmpty() && method != MigrationMethod.BY_MEMBERS;
-    lateSeed = options.lateSeed();
-    fence = options.fence();
-    hooks = options.hooks();
-    cutoverWhenSteady = options.cutoverWhenSteady();
-    keepRollback = options.keepWayBack();
-    timeout = options.timeout();
-    pollInterval = options.pollInterval();
-    leaseGrace = options.leaseGrace();
     proxies = options.proxies();
+    peerTls = options.peerTls();
+    newMembers = options.newMembers();
+    hosts = options.hosts();
+    retirement = options.retirement();
+    machines = options.machines();
     consent = options.consent();
-    keepsUsers = options.keepsUsers();
     commandDirectory = options.commandDirectory();
   }
 
@@ -128,14 +105,14 @@ public final class MigrationBuilder {
    */
   @CanIgnoreReturnValue
   public MigrationBuilder toRunning() {
-    running = true;
+    settings.toRunning = true;
     return this;
   }
 
   /** Replaces the users, roles and passwords of a running destination by those of the source. */
   @CanIgnoreReturnValue
   public MigrationBuilder copyUsers() {
-    copyUsers = true;
+    settings.copyUsers = Optional.of(true);
     return this;
   }
 
@@ -145,7 +122,7 @@ public final class MigrationBuilder {
    */
   @CanIgnoreReturnValue
   public MigrationBuilder byLog() {
-    method = MigrationMethod.BY_LOG;
+    settings.byLog = true;
     return this;
   }
 
@@ -164,7 +141,7 @@ public final class MigrationBuilder {
    */
   @CanIgnoreReturnValue
   public MigrationBuilder byMembers(List<MemberSpec> members) {
-    method = MigrationMethod.BY_MEMBERS;
+    settings.byMembers = true;
     newMembers = members;
     return this;
   }
@@ -187,13 +164,6 @@ public final class MigrationBuilder {
     return this;
   }
 
-  /** Ends the migration with a shell command that stops the source, or disconnects its clients. */
-  @CanIgnoreReturnValue
-  public MigrationBuilder retireCommand(String command) {
-    retireCommand = Optional.of(command);
-    return this;
-  }
-
   /** Ends the migration by letting {@code retirement} stop the source. */
   @CanIgnoreReturnValue
   public MigrationBuilder retirement(SourceRetirement retirement) {
@@ -204,7 +174,7 @@ public final class MigrationBuilder {
   /** Sets whether HashKV is compared while writers wait, or afterwards. */
   @CanIgnoreReturnValue
   public MigrationBuilder hashTiming(HashTiming hashTiming) {
-    this.hashTiming = hashTiming;
+    settings.hashTiming = hashTiming;
     return this;
   }
 
@@ -214,17 +184,7 @@ public final class MigrationBuilder {
    */
   @CanIgnoreReturnValue
   public MigrationBuilder lateSeed() {
-    lateSeed = true;
-    return this;
-  }
-
-  /**
-   * Leaves the users of a running destination alone, even if it then serves strangers. That harm
-   * must still be accepted.
-   */
-  @CanIgnoreReturnValue
-  public MigrationBuilder keepUsers() {
-    keepsUsers = true;
+    settings.lateSeed = true;
     return this;
   }
 
@@ -245,14 +205,19 @@ public final class MigrationBuilder {
   /** Sets how writes on the source are stopped for the cutover. */
   @CanIgnoreReturnValue
   public MigrationBuilder fence(FenceKind fence) {
-    this.fence = fence;
+    settings.fence = fence;
     return this;
   }
 
   /** Sets the shell commands that run between the phases. */
   @CanIgnoreReturnValue
   public MigrationBuilder hooks(Hooks hooks) {
-    this.hooks = hooks;
+    settings.startCommand = hooks.start();
+    settings.stopCommand = hooks.stop();
+    settings.fenceCommand = hooks.fence();
+    settings.unfenceCommand = hooks.unfence();
+    settings.cutoverCommand = hooks.cutover();
+    settings.rollbackCommand = hooks.rollback();
     return this;
   }
 
@@ -273,7 +238,7 @@ public final class MigrationBuilder {
   /** Continues with the cutover without waiting for {@link Migration#cutOver}. */
   @CanIgnoreReturnValue
   public MigrationBuilder cutoverWhenSteady() {
-    cutoverWhenSteady = true;
+    settings.cutoverWhenSteady = true;
     return this;
   }
 
@@ -283,28 +248,28 @@ public final class MigrationBuilder {
    */
   @CanIgnoreReturnValue
   public MigrationBuilder keepRollback() {
-    keepRollback = true;
+    settings.keepRollback = true;
     return this;
   }
 
   /** Sets how long to wait for the destination to start or come back, and for a shell command. */
   @CanIgnoreReturnValue
   public MigrationBuilder timeout(Duration timeout) {
-    this.timeout = timeout;
+    settings.timeout = timeout;
     return this;
   }
 
   /** Sets how often to poll leases and compactions, which a watch does not report. */
   @CanIgnoreReturnValue
   public MigrationBuilder pollInterval(Duration pollInterval) {
-    this.pollInterval = pollInterval;
+    settings.pollInterval = pollInterval;
     return this;
   }
 
   /** Sets how long all leases are kept alive after the cutover, for clients on their way. */
   @CanIgnoreReturnValue
   public MigrationBuilder leaseGrace(Duration leaseGrace) {
-    this.leaseGrace = leaseGrace;
+    settings.leaseGrace = leaseGrace;
     return this;
   }
 
@@ -334,56 +299,44 @@ public final class MigrationBuilder {
    * Returns the options without the listener and the client switch. Fails as {@link #build} does.
    */
   public MigrationOptions options() {
-    if (Stream.of(running, seed.isPresent(), method == MigrationMethod.BY_MEMBERS)
-            .filter(is -> is)
-            .count()
+    if (Stream.of(settings.toRunning, seed.isPresent(), settings.byMembers).filter(is -> is).count()
         != 1) {
       throw new IllegalArgumentException(
           "a migration needs one destination: toDataDir, toStoreDir, toSeed, toRunning or byMembers");
     }
     boolean seededEarly =
-        seed.filter(NewEtcdDirectories.class::isInstance).isPresent() && !lateSeed;
-    if ((method == MigrationMethod.BY_LOG || hosts.isPresent()) && !seededEarly) {
+        seed.filter(NewEtcdDirectories.class::isInstance).isPresent() && !settings.lateSeed;
+    if ((settings.byLog || hosts.isPresent()) && !seededEarly) {
       throw new IllegalArgumentException("byLog and hosts need toDataDir, and no late seed");
     }
-    if (method == MigrationMethod.BY_MEMBERS
-        && newMembers.size() != destination.endpoints().size()) {
+    if (settings.byMembers && newMembers.size() != destination.endpoints().size()) {
       throw new IllegalArgumentException("byMembers needs one endpoint for each new member");
     }
-    if (machines.isPresent()
-        && method != MigrationMethod.BY_MEMBERS
-        && (method != MigrationMethod.BY_LOG || hosts.isEmpty())) {
+    if (machines.isPresent() && !settings.byMembers && (!settings.byLog || hosts.isEmpty())) {
       throw new IllegalArgumentException("machines need byMembers, or byLog and hosts");
     }
-    if (fence == FenceKind.HOOK && (hooks.fence().isEmpty() || hooks.unfence().isEmpty())) {
+    if (settings.fence == FenceKind.HOOK
+        && (settings.fenceCommand.isEmpty() || settings.unfenceCommand.isEmpty())) {
       throw new IllegalArgumentException("the fence HOOK needs a fence and an unfence command");
+    }
+    if (settings.lateSeed && (seed.isEmpty() || settings.fence == FenceKind.AUTH)) {
+      throw new IllegalArgumentException(
+          "a late seed needs a data directory to write, and a fence that does not change"
+              + " users and roles");
     }
     return new MigrationOptions(
         source,
         destination,
+        settings,
         directory,
         seed,
-        lateSeed,
-        fence,
-        hooks,
-        cutoverWhenSteady,
-        keepRollback,
-        timeout,
-        pollInterval,
-        leaseGrace,
         proxies,
-        new MigrationStrategy(
-            method,
-            hashTiming,
-            copyUsers,
-            peerTls,
-            newMembers,
-            hosts,
-            retireCommand,
-            retirement,
-            machines),
+        peerTls,
+        newMembers,
+        hosts,
+        retirement,
+        machines,
         consent,
-        keepsUsers,
         commandDirectory);
   }
 }

@@ -2,165 +2,59 @@ package io.lodestone.migrate;
 
 import io.lodestone.api.Consent;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.etcdfile.member.MemberSpec;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * The options of a migration. Immutable.
+ * The settings of a migration, and what it works with. {@link MigrationBuilder} makes and checks
+ * them. Immutable.
  *
  * @param directory the directory for the migration's journal, waiting changes and snapshots
  * @param seed writes the initial data of a destination that is not running yet; empty if the
  *     destination is running and empty, and gets the source's state through its API
- * @param lateSeed whether to complete these initial data only after writes on the source were
- *     stopped; until then, they are kept up to date. For a source that writes faster than a
- *     destination can replay. Needs a seed, and a {@link FenceKind} that leaves users and roles as
- *     they are
- * @param hooks the user's commands that run between the phases
- * @param cutoverWhenSteady whether to continue with the cutover without being asked
- * @param keepWayBack whether to keep a rollback possible after the cutover, by replicating the
- *     destination's changes back to the source; ends with a rollback, or when none is needed any
- *     more
- * @param timeout how long to wait until the destination is started, or until a cluster that was
- *     away can be reached again
- * @param pollInterval how often to poll what a watch does not report: leases, compactions
- * @param leaseGrace how long all leases are kept alive after the cutover, for clients that still
- *     have to find the destination; then each lease gets its granted TTL
  * @param proxies the proxies that hold the clients' writes at a cutover, and are then switched
- * @param strategy how the data are moved and proved
+ * @param peerTls the files for peer URLs with https; if empty, those for the destination's clients
+ * @param newMembers for {@link MigrationMethod#BY_MEMBERS}, in the order of the destination's
+ *     endpoints
+ * @param hosts take the place of a start command
+ * @param retirement stops the source, after the command that does so
+ * @param machines are set up and retired by the migration
  * @param consent the harms that the migration may cause
- * @param keepsUsers whether a running destination must not get the source's users, not even to keep
- *     strangers out
  * @param commandDirectory where the user's commands run; if empty, in this process's directory
  */
 public record MigrationOptions(
     ClientOptions source,
     ClientOptions destination,
+    MigrationSettings settings,
     Path directory,
     Optional<DestinationSeed> seed,
-    boolean lateSeed,
-    FenceKind fence,
-    Hooks hooks,
-    boolean cutoverWhenSteady,
-    boolean keepWayBack,
-    Duration timeout,
-    Duration pollInterval,
-    Duration leaseGrace,
     Optional<ProxyFleet> proxies,
-    MigrationStrategy strategy,
+    Optional<TlsOptions> peerTls,
+    List<MemberSpec> newMembers,
+    Optional<MemberHosts> hosts,
+    Optional<SourceRetirement> retirement,
+    Optional<Machines> machines,
     Consent consent,
-    boolean keepsUsers,
     Optional<Path> commandDirectory) {
 
   public MigrationOptions {
-    if (lateSeed && (seed.isEmpty() || fence == FenceKind.AUTH)) {
-      throw new IllegalArgumentException(
-          "a late seed needs a data directory to write, and a fence that does not change"
-              + " users and roles");
-    }
-  }
-
-  /** The options of a migration that accepts no harm. */
-  public MigrationOptions(
-      ClientOptions source,
-      ClientOptions destination,
-      Path directory,
-      Optional<DestinationSeed> seed,
-      boolean lateSeed,
-      FenceKind fence,
-      Hooks hooks,
-      boolean cutoverWhenSteady,
-      boolean keepWayBack,
-      Duration timeout,
-      Duration pollInterval,
-      Duration leaseGrace,
-      Optional<ProxyFleet> proxies,
-      MigrationStrategy strategy) {
-    this(
-        source,
-        destination,
-        directory,
-        seed,
-        lateSeed,
-        fence,
-        hooks,
-        cutoverWhenSteady,
-        keepWayBack,
-        timeout,
-        pollInterval,
-        leaseGrace,
-        proxies,
-        strategy,
-        Consent.NONE,
-        false,
-        Optional.empty());
-  }
-
-  /** The options of a migration with the default strategy. */
-  public MigrationOptions(
-      ClientOptions source,
-      ClientOptions destination,
-      Path directory,
-      Optional<DestinationSeed> seed,
-      boolean lateSeed,
-      FenceKind fence,
-      Hooks hooks,
-      boolean cutoverWhenSteady,
-      boolean keepWayBack,
-      Duration timeout,
-      Duration pollInterval,
-      Duration leaseGrace,
-      Optional<ProxyFleet> proxies) {
-    this(
-        source,
-        destination,
-        directory,
-        seed,
-        lateSeed,
-        fence,
-        hooks,
-        cutoverWhenSteady,
-        keepWayBack,
-        timeout,
-        pollInterval,
-        leaseGrace,
-        proxies,
-        MigrationStrategy.DEFAULT);
-  }
-
-  /** The options of a migration without proxies. */
-  public MigrationOptions(
-      ClientOptions source,
-      ClientOptions destination,
-      Path directory,
-      Optional<DestinationSeed> seed,
-      boolean lateSeed,
-      FenceKind fence,
-      Hooks hooks,
-      boolean cutoverWhenSteady,
-      boolean keepWayBack,
-      Duration timeout,
-      Duration pollInterval,
-      Duration leaseGrace) {
-    this(
-        source,
-        destination,
-        directory,
-        seed,
-        lateSeed,
-        fence,
-        hooks,
-        cutoverWhenSteady,
-        keepWayBack,
-        timeout,
-        pollInterval,
-        leaseGrace,
-        Optional.empty());
+    settings = settings.copy();
+    newMembers = List.copyOf(newMembers);
   }
 
   /** Whether the destination runs already, and is filled through its API. */
   public boolean fillsRunningCluster() {
-    return seed.isEmpty() && strategy.method() != MigrationMethod.BY_MEMBERS;
+    return seed.isEmpty() && !settings.byMembers();
+  }
+
+  /** Whether the migration ends by retiring the source. */
+  public boolean retiresSource() {
+    return settings.retireCommand().isPresent()
+        || retirement.isPresent()
+        || (machines.isPresent() && !settings.byMembers());
   }
 
   /**

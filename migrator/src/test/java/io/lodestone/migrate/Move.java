@@ -260,40 +260,43 @@ public final class Move implements AutoCloseable {
       Optional<DestinationSeed> seed,
       boolean late,
       boolean cutover) {
-    MigrationOptions options =
-        new MigrationOptions(
-            Secured.withPassword(from),
-            Secured.withPassword(to),
-            directory,
-            seed,
-            late,
-            FenceKind.ALARM,
-            MigrationOptions.Hooks.NONE,
-            cutover,
-            false,
-            TIMEOUT,
-            POLL_INTERVAL,
-            Duration.ZERO);
-    return Migration.builder(options).accept(ACCEPTED).options();
+    return builder(Secured.withPassword(from), Secured.withPassword(to), seed, late, cutover)
+        .directory(directory)
+        .options();
+  }
+
+  private static MigrationBuilder builder(
+      ClientOptions from,
+      ClientOptions to,
+      Optional<DestinationSeed> seed,
+      boolean late,
+      boolean cutover) {
+    MigrationBuilder builder =
+        Migration.builder(from, to)
+            .timeout(TIMEOUT)
+            .pollInterval(POLL_INTERVAL)
+            .leaseGrace(Duration.ZERO)
+            .accept(ACCEPTED);
+    seed.ifPresentOrElse(builder::toSeed, builder::toRunning);
+    if (late) {
+      builder.lateSeed();
+    }
+    return cutover ? builder.cutoverWhenSteady() : builder;
   }
 
   Migration migration(boolean cutover) {
-    MigrationOptions options =
-        new MigrationOptions(
-            access(over(toSource, source.endpoints())),
-            access(over(toDestination, plan.endpoints())),
-            directory,
-            running ? Optional.empty() : Optional.of(seed()),
-            late,
-            fence,
-            hooks,
-            cutover,
-            wayBack,
-            TIMEOUT,
-            POLL_INTERVAL,
-            Duration.ZERO);
+    MigrationBuilder builder =
+        builder(
+                access(over(toSource, source.endpoints())),
+                access(over(toDestination, plan.endpoints())),
+                running ? Optional.empty() : Optional.of(seed()),
+                late,
+                cutover)
+            .directory(directory)
+            .fence(fence)
+            .hooks(hooks);
     return tuning
-        .apply(Migration.builder(options).accept(ACCEPTED))
+        .apply(wayBack ? builder.keepRollback() : builder)
         .listener(new Listener())
         .build();
   }

@@ -13,7 +13,6 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.cluster.LeaseCalls;
@@ -29,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -565,21 +563,15 @@ final class ClustersInBrowserTest {
   }
 
   private static MigrationOptions migration(Stage stage, String from, String to, Consent consent) {
-    MigrationOptions options =
-        new MigrationOptions(
-            ClientOptions.of(from),
-            ClientOptions.of(to),
-            stage.path("migration"),
-            Optional.empty(),
-            false,
-            FenceKind.ALARM,
-            MigrationOptions.Hooks.NONE,
-            false,
-            true,
-            Stage.PATIENCE,
-            Duration.ofMillis(200),
-            Duration.ofSeconds(1));
-    return Migration.builder(options).accept(consent).options();
+    return Migration.builder(ClientOptions.of(from), ClientOptions.of(to))
+        .directory(stage.path("migration"))
+        .toRunning()
+        .keepRollback()
+        .timeout(Stage.PATIENCE)
+        .pollInterval(Duration.ofMillis(200))
+        .leaseGrace(Duration.ofSeconds(1))
+        .accept(consent)
+        .options();
   }
 
   private static String startReplica(Stage stage, String source) {

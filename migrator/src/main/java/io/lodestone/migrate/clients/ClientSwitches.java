@@ -21,7 +21,7 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
     if (own.isPresent()) {
       own.get().toDestination();
     } else {
-      hooks.run("cutover", options.hooks().cutover());
+      hooks.run("cutover", options.settings().hooks().cutover());
     }
   }
 
@@ -31,7 +31,7 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
     if (own.isPresent()) {
       own.get().toSource();
     } else {
-      hooks.run("rollback", options.hooks().rollback());
+      hooks.run("rollback", options.settings().hooks().rollback());
     }
   }
 
@@ -49,21 +49,23 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
 
   /** Whether {@link #toDestination} runs a shell command, which may restart clients. */
   public boolean hasCutoverCommand() {
-    return own.isEmpty() && options.hooks().cutover().isPresent();
+    return own.isEmpty() && options.settings().hooks().cutover().isPresent();
   }
 
   /** Stops the source or disconnects its clients, if the options say how. */
   public void retireSource() throws IOException, InterruptedException {
-    hooks.run("retire", options.strategy().retireCommand());
-    if (options.strategy().retirement().isPresent()) {
-      options.strategy().retirement().get().retire();
+    hooks.run("retire", options.settings().retireCommand());
+    if (options.retirement().isPresent()) {
+      options.retirement().get().retire();
     }
   }
 
   /** Identifies what {@link #toSource} does, so that two processes do not both do it. */
   public String fingerprint() {
     String action =
-        own.map(one -> one.getClass().getName()).or(options.hooks()::rollback).orElse("");
+        own.map(one -> one.getClass().getName())
+            .or(options.settings().hooks()::rollback)
+            .orElse("");
     return Hashing.crc32c().hashUnencodedChars(action + options.proxies()).toString();
   }
 

@@ -10,13 +10,11 @@ public final class PeerFiles {
   private PeerFiles() {}
 
   public static List<TlsOptions> ofSource(MigrationOptions options) {
-    return Stream.concat(Stream.of(options.source().tls()), options.strategy().peerTls().stream())
-        .toList();
+    return Stream.concat(Stream.of(options.source().tls()), options.peerTls().stream()).toList();
   }
 
   public static List<TlsOptions> ofDestination(MigrationOptions options) {
-    return Stream.concat(
-            options.strategy().peerTls().stream(), Stream.of(options.destination().tls()))
+    return Stream.concat(options.peerTls().stream(), Stream.of(options.destination().tls()))
         .toList();
   }
 }

@@ -200,7 +200,7 @@ final class AfterCutover {
 
   private void beginGrace() {
     transition.setGrace(true);
-    grace = run.scheduler().deadlineAfter(run.options().leaseGrace());
+    grace = run.scheduler().deadlineAfter(run.options().settings().leaseGrace());
   }
 
   private void sendClients(boolean forced) throws IOException, InterruptedException {
@@ -230,7 +230,7 @@ final class AfterCutover {
       beginGrace();
     }
     tracker.recordResult(Event.OPENED, tracker.withUndone(Map.of()));
-    tracker.opened(run.options().leaseGrace());
+    tracker.opened(run.options().settings().leaseGrace());
   }
 
   /** A failure is left to the requester, which tries again, so that leases stay protected. */
@@ -268,7 +268,7 @@ final class AfterCutover {
     RemainingClients clients = transition.clients();
     boolean awaitsDecision =
         tracker.stage() == Stage.SWITCHED
-            && run.options().keepWayBack()
+            && run.options().settings().keepRollback()
             && !tracker.position().retired();
     if (forced || (clients.haveLeft() && (requested || (due && !awaitsDecision)))) {
       end(requested, forced);

@@ -46,7 +46,7 @@ public final class ControlledMigration extends Migration {
     ClientSwitches clients =
         new ClientSwitches(
             options,
-            new HookRunner(directory.hooksLog(), Map.of(), options.timeout())
+            new HookRunner(directory.hooksLog(), Map.of(), options.settings().timeout())
                 .in(options.commandDirectory()),
             ownSwitch);
     this.control =
@@ -70,7 +70,7 @@ public final class ControlledMigration extends Migration {
   @Override
   public List<PreflightCheck> plan() throws IOException, InterruptedException {
     String awaited =
-        options.strategy().machines().isPresent()
+        options.machines().isPresent()
             ? "the check of all machines"
             : "the checks of "
                 + options.source().endpoints()

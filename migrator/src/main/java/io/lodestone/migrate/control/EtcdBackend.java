@@ -31,8 +31,7 @@ public final class EtcdBackend implements Backend {
       MigrationOptions options, HookRunner hooks, EtcdConnection from, EtcdConnection to) {
     this.sourceConnection = from;
     this.sharedWithNewMembers =
-        options.strategy().machines().isPresent()
-            && options.strategy().method() == MigrationMethod.BY_MEMBERS;
+        options.machines().isPresent() && options.settings().method() == MigrationMethod.BY_MEMBERS;
     this.destinationConnection = to;
     this.source = new RemoteCluster(from, PeerFiles.ofSource(options));
     this.destination = new RemoteCluster(to, PeerFiles.ofDestination(options));

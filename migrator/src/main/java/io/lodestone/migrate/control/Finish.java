@@ -38,7 +38,7 @@ record Finish(RunContext run, Transition transition) {
         run.clients().requireAtDestination();
       }
       transition.detachSource(forced);
-      if (run.options().strategy().retiresSource() && !tracker.position().retired()) {
+      if (run.options().retiresSource() && !tracker.position().retired()) {
         retireSource(onRetirementFailure);
       }
       transition.end(forced);

@@ -247,7 +247,7 @@ final class LocalControl {
       return;
     }
     run.tracker().waitFor("the source's fence to be lifted");
-    Deadline deadline = scheduler.deadlineAfter(options.timeout());
+    Deadline deadline = scheduler.deadlineAfter(options.settings().timeout());
     Fences.lift(run.fence(), () -> stopped || deadline.hasPassed(), scheduler);
     clients.releaseWrites();
     run.tracker().recordResult(Event.UNFENCED, Map.of());

@@ -47,7 +47,10 @@ record LostJournal(
   static LiveSideProbe.Result findLiveSide(MigrationOptions options, Backend backend)
       throws InterruptedException {
     return new LiveSideProbe(
-            backend.source(), backend.destination(), options.fence(), backend::shareHistory)
+            backend.source(),
+            backend.destination(),
+            options.settings().fence(),
+            backend::shareHistory)
         .inspect();
   }
 
@@ -61,7 +64,7 @@ record LostJournal(
   /** Asks the clusters, unless there is a journal or no reason to. Changes nothing. */
   Optional<Evidence> findEvidence(MigrationRequest request)
       throws IOException, InterruptedException {
-    if (options.strategy().method() == MigrationMethod.BY_MEMBERS
+    if (options.settings().method() == MigrationMethod.BY_MEMBERS
         || !isBlank(directory.entriesIfBegun())
         || backend.source().isKine()) {
       return Optional.empty();

@@ -50,7 +50,8 @@ public final class MigrationControl {
     this.directory = new MigrationDirectory(options.directory(), scheduler);
     this.scheduler = scheduler;
     this.local = new LocalControl(clients, listener, backends, scheduler);
-    this.remote = new RemoteControl(directory, listener, options.leaseGrace(), scheduler);
+    this.remote =
+        new RemoteControl(directory, listener, options.settings().leaseGrace(), scheduler);
   }
 
   public List<PreflightCheck> plan() throws IOException, InterruptedException {
@@ -63,7 +64,7 @@ public final class MigrationControl {
   }
 
   public void run() throws IOException, InterruptedException {
-    local.run(options.cutoverWhenSteady());
+    local.run(options.settings().cutoverWhenSteady());
   }
 
   /** Sets the harms that the following commands accept. */
@@ -153,7 +154,7 @@ public final class MigrationControl {
       }
     }
     Position ended = Position.of(directory.entries());
-    if (options.strategy().retiresSource() && !ended.retired() && ended.stage() == Stage.DONE) {
+    if (options.retiresSource() && !ended.retired() && ended.stage() == Stage.DONE) {
       clients.retireSource(); // The other process was started without these options.
     }
   }

@@ -42,7 +42,9 @@ final class MigrationStateMachine {
       }
     }
     boolean held =
-        run.options().fence() == FenceKind.ALARM && steps.isPresent() && steps.get().holdsLeases();
+        run.options().settings().fence() == FenceKind.ALARM
+            && steps.isPresent()
+            && steps.get().holdsLeases();
     tracker.commitTo(Phase.CUTOVER, Map.of(Position.LEASES_HELD, Boolean.toString(held)));
   }
 

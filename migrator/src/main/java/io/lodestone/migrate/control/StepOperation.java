@@ -75,7 +75,7 @@ public final class StepOperation implements Operation<Plan, MigrationReport> {
   private boolean cutsOver() {
     return step == MigrationStep.CUT_OVER
         || step == MigrationStep.REQUEST_CUTOVER
-        || (step == MigrationStep.RUN && options.cutoverWhenSteady());
+        || (step == MigrationStep.RUN && options.settings().cutoverWhenSteady());
   }
 
   /**
@@ -122,7 +122,7 @@ public final class StepOperation implements Operation<Plan, MigrationReport> {
     }
     harms.addAll(search.ofV2Keys());
     if (cutsOver()) {
-      harms.addAll(search.ofLocks(options.lateSeed() || state.late()));
+      harms.addAll(search.ofLocks(options.settings().lateSeed() || state.late()));
     }
     return Optional.of(new Plan.Simple(targets(Optional.of(from), to), harms));
   }

@@ -27,7 +27,7 @@ final class TransferMethods {
   static List<PreflightCheck> plan(
       MigrationOptions options, EtcdConnection source, EtcdConnection destination)
       throws IOException, InterruptedException {
-    return switch (options.strategy().method()) {
+    return switch (options.settings().method()) {
       case BY_MEMBERS -> MemberReplacementChecks.plan(options);
       case BY_API, BY_LOG ->
           NewClusterMachines.plan(
@@ -37,14 +37,14 @@ final class TransferMethods {
 
   /** Connects to all members that the source has or will have. */
   static EtcdConnection connectToSource(MigrationOptions options) {
-    return switch (options.strategy().method()) {
+    return switch (options.settings().method()) {
       case BY_MEMBERS -> EtcdConnection.open(options.source(), options.destination());
       case BY_API, BY_LOG -> EtcdConnection.open(options.source());
     };
   }
 
   static TransferMethod choose(MigrationContext migration) {
-    MigrationMethod wanted = migration.options().strategy().method();
+    MigrationMethod wanted = migration.options().settings().method();
     requireSameMethod(migration, wanted);
     if (wanted == MigrationMethod.BY_MEMBERS) {
       return new MemberReplacement(migration);

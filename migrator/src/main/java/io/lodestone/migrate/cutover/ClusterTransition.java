@@ -6,7 +6,6 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Deadline;
-import io.lodestone.migrate.MigrationStrategy;
 import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.VerificationException;
 import io.lodestone.migrate.cluster.LeaseChannel;
@@ -95,7 +94,7 @@ public final class ClusterTransition implements Transition, Closeable {
       LeaseGuard guard =
           new LeaseGuard(source, run.destination().openLeaseChannel(), run.scheduler());
       Optional<RollbackRecording> recording =
-          run.options().keepWayBack()
+          run.options().settings().keepRollback()
               ? Optional.of(new RollbackRecording(run, data, guard))
               : Optional.empty();
       parts = Optional.of(new Parts(guard, recording, new StatusAfterCutover(run, guard)));
@@ -126,7 +125,8 @@ public final class ClusterTransition implements Transition, Closeable {
    */
   public void prepare(Follower follower) throws IOException, InterruptedException {
     LeaseGuard guard = guard();
-    if (run.source().isKine() || (!run.options().keepWayBack() && run.fence().stopsReplay())) {
+    if (run.source().isKine()
+        || (!run.options().settings().keepRollback() && run.fence().stopsReplay())) {
       return;
     }
     tracker.waitFor("the source's leases to be read");
@@ -144,7 +144,7 @@ public final class ClusterTransition implements Transition, Closeable {
     if (tracker.stage().awaitsReturn()) {
       guard.turnAround();
     } else {
-      guard.keepAll(run.options().keepWayBack());
+      guard.keepAll(run.options().settings().keepRollback());
       setGrace(false);
       guard.switchClients();
       if (parts().recording().isPresent()) {
@@ -252,11 +252,10 @@ public final class ClusterTransition implements Transition, Closeable {
 
   /** Watchers need not leave by themselves if the migration ends by stopping their side. */
   private boolean awaitsWatchers(RemainingClients clients) {
-    MigrationStrategy strategy = run.options().strategy();
     boolean retires =
         clients.side().equals("source")
-            ? strategy.retiresSource()
-            : strategy.machines().isPresent();
+            ? run.options().retiresSource()
+            : run.options().machines().isPresent();
     return !retires && !tracker.consent().covers(Harm.Kind.CLIENTS_LEFT_BEHIND);
   }
 
@@ -310,7 +309,7 @@ public final class ClusterTransition implements Transition, Closeable {
   /** First checks that the destination takes writes. It may be full, for example. */
   @Override
   public void detachSource(boolean forced) throws IOException, InterruptedException {
-    if (forced && !run.options().strategy().retiresSource()) {
+    if (forced && !run.options().retiresSource()) {
       return;
     }
     Set<AlarmType> alarms = run.retries(RELEASE_STALL).insist(run.destination()::alarms);

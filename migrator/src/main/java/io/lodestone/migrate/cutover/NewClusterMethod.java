@@ -86,7 +86,7 @@ public abstract class NewClusterMethod implements TransferMethod {
   }
 
   protected final void awaitMembers() throws IOException, InterruptedException {
-    DestinationSeeding.awaitStart(destination, options.timeout(), tracker);
+    DestinationSeeding.awaitStart(destination, options.settings().timeout(), tracker);
     if (destination.clusterId().equals(source.clusterId())) {
       throw new LodestoneException(
           "the destination's endpoints belong to the source cluster",
@@ -105,7 +105,7 @@ public abstract class NewClusterMethod implements TransferMethod {
    */
   protected final void guardDestination() throws IOException, InterruptedException {
     Consent consent = tracker.consent();
-    if ((consent.covers(Harm.Kind.LOST_AUTHENTICATION) && !options.strategy().copyUsers())
+    if ((consent.covers(Harm.Kind.LOST_AUTHENTICATION) && !options.settings().copyUsers())
         || !Strangers.gainAccess(options.source(), options.destination())) {
       return;
     }

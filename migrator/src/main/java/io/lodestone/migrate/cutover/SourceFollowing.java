@@ -85,7 +85,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
   void prepareCutover(ClusterTransition transition) throws IOException, InterruptedException {
     if (!tracker.journal().state().fenced()) {
       prepare(transition);
-    } else if (migration.options().fence() != FenceKind.AUTH) {
+    } else if (migration.options().settings().fence() != FenceKind.AUTH) {
       copyUsers();
     }
     warmUp.stop();
@@ -162,7 +162,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
       verification.rehearse(replication);
     }
     transition.prepare(replication::closeUpAfter);
-    migration.hooks().prepare(migration.options().hooks().cutover());
+    migration.hooks().prepare(migration.options().settings().hooks().cutover());
     raftIndex.secure(replication); // The steps above can take minutes.
     destination.hurry();
     closeUp();
@@ -223,9 +223,9 @@ final class SourceFollowing implements FencedSteps, Closeable {
     MigrationOptions options = migration.options();
     return destination instanceof DestinationReplay
         && options.seed().isPresent()
-        && options.strategy().method() == MigrationMethod.BY_API
-        && options.hooks().stop().isPresent()
-        && options.fence() != FenceKind.AUTH
+        && options.settings().method() == MigrationMethod.BY_API
+        && options.settings().hooks().stop().isPresent()
+        && options.settings().fence() != FenceKind.AUTH
         && !tracker.journal().state().fenced();
   }
 

@@ -29,11 +29,15 @@ public final class Fences {
 
   public static Fence of(MigrationOptions options, EtcdConnection source, HookRunner hooks) {
     Fence fence =
-        switch (options.fence()) {
+        switch (options.settings().fence()) {
           case ALARM -> new AlarmFence(source);
           case AUTH -> authFence(options, source);
           case HOOK ->
-              new HookFence(source, hooks, options.hooks().fence(), options.hooks().unfence());
+              new HookFence(
+                  source,
+                  hooks,
+                  options.settings().hooks().fence(),
+                  options.settings().hooks().unfence());
           case NONE -> new HookFence(source, hooks, Optional.empty(), Optional.empty());
         };
     return options
@@ -44,7 +48,7 @@ public final class Fences {
 
   /** Checks whether the fence can stop all writers. Changes nothing. */
   public static List<PreflightCheck> checks(MigrationOptions options, EtcdConnection source) {
-    return switch (options.fence()) {
+    return switch (options.settings().fence()) {
       case AUTH -> List.of(explained(authFence(options, source)));
       case ALARM ->
           List.of(

@@ -126,7 +126,7 @@ public record DestinationReplay(RevisionReplaySink sink) implements RunningDesti
         RevisionReplaySink.synthesizing(
             destination,
             new LeaseCalls(migration.source())::grantedTtl,
-            options.timeout(),
+            options.settings().timeout(),
             synthesis));
   }
 

@@ -42,7 +42,7 @@ public final class UserTransfer {
   /** Whether the destination gets the source's users, by the options or to keep its guard. */
   public static boolean areUsersMoved(MigrationContext migration) {
     return migration.options().seed().isPresent()
-        || migration.options().strategy().copyUsers()
+        || migration.options().settings().copyUsers()
         || migration.journal().entries().stream()
             .anyMatch(entry -> entry.event() == Event.USERS_COPIED);
   }
@@ -147,7 +147,7 @@ public final class UserTransfer {
    */
   public boolean areUnchanged() {
     return confirmed.isEmpty()
-        || migration.options().fence() == FenceKind.AUTH
+        || migration.options().settings().fence() == FenceKind.AUTH
         || confirmed.equals(migration.source().authState());
   }
 }

@@ -54,7 +54,7 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
     }
     boolean completed = state.late() && state.fenced() && state.seeded().isPresent();
     return migration.source().isKine()
-        || ((migration.options().lateSeed() || state.late()) && !completed);
+        || ((migration.options().settings().lateSeed() || state.late()) && !completed);
   }
 
   @Override
@@ -89,7 +89,7 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
       migration.journal().record(Event.SEEDING_LATE, Map.of());
     }
     if (state.hasReached(Phase.SEED)) {
-      stopDestination(migration.hooks(), options.hooks().stop());
+      stopDestination(migration.hooks(), options.settings().hooks().stop());
       seeding.discard();
     }
   }

@@ -54,7 +54,7 @@ final class MachineSteps implements AutoCloseable {
 
   /** Fails unless the options and the journal agree on whether machines are changed. */
   MachineSteps(RunContext run) {
-    this.machines = run.options().strategy().machines();
+    this.machines = run.options().machines();
     this.tracker = run.tracker();
     boolean planned = history().plan().isPresent();
     boolean begun =

@@ -88,11 +88,11 @@ public final class MemberReplacement implements TransferMethod, Transition {
 
   private Membership membership(Runnable checkpoint) {
     return new Membership(
-        cluster, run.scheduler(), options.timeout(), checkpoint, tracker::waitFor);
+        cluster, run.scheduler(), options.settings().timeout(), checkpoint, tracker::waitFor);
   }
 
   private boolean hasMachines() {
-    return options.strategy().machines().isPresent();
+    return options.machines().isPresent();
   }
 
   @Override
@@ -110,7 +110,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
       tracker.recordIntent(Event.REPLACING_MEMBERS, Map.of("members", ids));
     }
     machines.prepare(Kind.DISABLE_REPAIR);
-    List<MemberSpec> specs = options.strategy().newMembers();
+    List<MemberSpec> specs = options.newMembers();
     for (int i = 0; i < specs.size(); i++) {
       join(members, specs.get(i), options.destination().endpoints().get(i));
     }
@@ -198,7 +198,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
       LOG.atLevel(hasMachines() ? Level.DEBUG : Level.INFO)
           .addKeyValue("settings", settings)
           .log("start a new member with these settings");
-      run.clients().hooks().with(settings).run("start", options.hooks().start());
+      run.clients().hooks().with(settings).run("start", options.settings().hooks().start());
     }
   }
 
@@ -353,7 +353,6 @@ public final class MemberReplacement implements TransferMethod, Transition {
     remaining =
         Optional.of(
             options
-                .strategy()
                 .machines()
                 .map(asked -> ConnectionPoller.start(renewals, asked, old, run.scheduler()))
                 .orElse(renewals));
@@ -462,7 +461,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
   }
 
   private void awaitReturnOfClients(boolean forced) throws InterruptedException {
-    Deadline grace = run.scheduler().deadlineAfter(options.leaseGrace());
+    Deadline grace = run.scheduler().deadlineAfter(options.settings().leaseGrace());
     while ((!clients().haveLeft() && !grace.hasPassed())
         || (!forced && mayHaveConnectedClients())) {
       yieldToForce(forced);
@@ -500,7 +499,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
   private void removeNewMembers(Membership members, Staying needed)
       throws IOException, InterruptedException {
     Set<Long> added = new HashSet<>();
-    for (MemberSpec spec : options.strategy().newMembers()) {
+    for (MemberSpec spec : options.newMembers()) {
       members.find(spec).ifPresent(member -> added.add(member.getID()));
     }
     members.remove(added, needed);

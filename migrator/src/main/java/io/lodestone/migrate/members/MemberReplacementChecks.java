@@ -48,7 +48,7 @@ public final class MemberReplacementChecks {
     try {
       return new MemberReplacementChecks(options).run();
     } finally {
-      options.strategy().machines().ifPresent(MachineSteps::disconnect);
+      options.machines().ifPresent(MachineSteps::disconnect);
     }
   }
 
@@ -63,12 +63,9 @@ public final class MemberReplacementChecks {
       oldMembers(source, members);
       passwordOnOldRelease(source).ifPresent(checks::add);
       newMembers(destination, members);
-      redundancy(members.size(), options.strategy().newMembers().size()).ifPresent(checks::add);
+      redundancy(members.size(), options.newMembers().size()).ifPresent(checks::add);
       checks.addAll(TlsChecks.ofBothSides(options));
-      if (options
-          .strategy()
-          .machines()
-          .isEmpty()) { // Otherwise their peer files may not exist yet.
+      if (options.machines().isEmpty()) { // Otherwise their peer files may not exist yet.
         checks.addAll(TlsChecks.ofOldPeers(options, members));
         V2Checks.ofOneCluster(source).ifPresent(checks::add);
         unknownRelease(source).ifPresent(checks::add);
@@ -79,11 +76,11 @@ public final class MemberReplacementChecks {
     checks.add(
         PreflightCheck.fine(
             "wait",
-            options.strategy().machines().isPresent()
+            options.machines().isPresent()
                 ? "writers are not fenced; one can fail or time out in the instant when the leader moves"
                 : "writers do not wait, but a few requests fail at a learner and at each member that leaves; clients must have the new endpoints by the end of the cutover"));
-    if (options.strategy().machines().isPresent()) {
-      checks.addAll(MachinePreconditions.withChecks(options.strategy().machines().get()));
+    if (options.machines().isPresent()) {
+      checks.addAll(MachinePreconditions.withChecks(options.machines().get()));
     } else {
       checks.add(CutoverEffects.ofRemovedMembers(options));
     }
@@ -187,7 +184,7 @@ public final class MemberReplacementChecks {
   }
 
   private void newMembers(EtcdConnection destination, List<Member> members) {
-    for (MemberSpec spec : options.strategy().newMembers()) {
+    for (MemberSpec spec : options.newMembers()) {
       if (members.stream()
           .anyMatch(
               old ->
@@ -209,7 +206,7 @@ public final class MemberReplacementChecks {
                   "stop it and move its data away: a new member must start empty")
               : PreflightCheck.fine("destination", endpoint + " is not running yet"));
     }
-    if (options.hooks().start().isEmpty() && options.strategy().machines().isEmpty()) {
+    if (options.settings().hooks().start().isEmpty() && options.machines().isEmpty()) {
       checks.add(
           PreflightCheck.warning(
                   "destination",

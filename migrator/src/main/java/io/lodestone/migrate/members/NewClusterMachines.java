@@ -29,7 +29,7 @@ public final class NewClusterMachines implements AutoCloseable {
   /** Adds the machines' checks to those of the clusters, outside a migration, and disconnects. */
   public static List<PreflightCheck> plan(MigrationOptions options, List<PreflightCheck> ofClusters)
       throws IOException, InterruptedException {
-    Optional<Machines> machines = options.strategy().machines();
+    Optional<Machines> machines = options.machines();
     if (machines.isEmpty()) {
       return ofClusters;
     }
@@ -44,7 +44,7 @@ public final class NewClusterMachines implements AutoCloseable {
 
   /** Checks the machines, and journals the plan. Call it before the seed. */
   public void recordPlan() throws IOException, InterruptedException {
-    Optional<Machines> machines = run.options().strategy().machines();
+    Optional<Machines> machines = run.options().machines();
     if (machines.isPresent()) {
       List<PreflightCheck> checks = MachinePreconditions.withChecks(machines.get());
       run.tracker().require(checks);

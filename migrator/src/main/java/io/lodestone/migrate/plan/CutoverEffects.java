@@ -29,13 +29,13 @@ public final class CutoverEffects {
   static PreflightCheck ofRollback(MigrationOptions options) {
     return PreflightCheck.fine(
         "rollback",
-        options.keepWayBack()
+        options.settings().keepRollback()
             ? "possible until the finish; it stops the writers again"
             : "after the destination's first write, only a merge can go back, and it discards the source's history");
   }
 
   static PreflightCheck ofRunningDestination(MigrationOptions options) {
-    return options.strategy().copyUsers()
+    return options.settings().copyUsers()
         ? PreflightCheck.warning(
             "cost",
             "the source's users, roles and passwords replace the destination's; the remaining TTL of leases is not migrated",
@@ -53,7 +53,7 @@ public final class CutoverEffects {
     return PreflightCheck.fine(
         "old members",
         "are removed "
-            + (options.keepWayBack() ? "at the finish" : "soon after the cutover")
+            + (options.settings().keepRollback() ? "at the finish" : "soon after the cutover")
             + ", which cannot be undone; a client that knows only their addresses then loses etcd, and its leases");
   }
 }

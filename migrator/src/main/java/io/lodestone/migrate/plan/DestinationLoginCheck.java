@@ -28,7 +28,7 @@ final class DestinationLoginCheck {
         "give that password to the clients that log in as "
             + user
             + " when they move, or use the same one on both sides"
-            + (options.strategy().copyUsers()
+            + (options.settings().copyUsers()
                 ? "; the source must have that user too, with the root role"
                 : ""));
   }

@@ -19,14 +19,15 @@ public final class KineChecks {
             "method",
             "the source is kine: the destination is seeded late, and compared key by key"));
     checks.add(CutoverEffects.ofKine());
-    if (options.seed().isEmpty() || options.strategy().method() != MigrationMethod.BY_API) {
+    if (options.seed().isEmpty() || options.settings().method() != MigrationMethod.BY_API) {
       checks.add(
           PreflightCheck.problem(
               "method",
               "kine can only be migrated with a late seed",
               "specify a directory for the destination's data, and no other method"));
     }
-    if (options.fence() == FenceKind.ALARM || options.fence() == FenceKind.AUTH) {
+    if (options.settings().fence() == FenceKind.ALARM
+        || options.settings().fence() == FenceKind.AUTH) {
       checks.add(
           PreflightCheck.problem(
                   "fence",
@@ -34,7 +35,7 @@ public final class KineChecks {
                   "provide a fence command that stops the API servers and leaves kine running")
               .remediedBy(MigrationRemedy.FENCE_COMMAND));
     }
-    if (options.keepWayBack()) {
+    if (options.settings().keepRollback()) {
       checks.add(
           PreflightCheck.problem(
               "rollback",

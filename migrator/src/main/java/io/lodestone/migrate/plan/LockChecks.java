@@ -44,16 +44,16 @@ public final class LockChecks {
   static List<PreflightCheck> ofTwoClusters(MigrationOptions options, EtcdConnection source)
       throws InterruptedException {
     List<PreflightCheck> checks = new ArrayList<>();
-    if (options.strategy().method() != MigrationMethod.BY_LOG && !options.lateSeed()) {
+    if (options.settings().method() != MigrationMethod.BY_LOG && !options.settings().lateSeed()) {
       checks.add(throughApi());
     }
-    if (options.fence() != FenceKind.ALARM) {
-      checks.add(expiringSource(options.fence()));
+    if (options.settings().fence() != FenceKind.ALARM) {
+      checks.add(expiringSource(options.settings().fence()));
     }
     if (checks.isEmpty()) {
       checks.add(held(options));
     }
-    if (options.keepWayBack()) {
+    if (options.settings().keepRollback()) {
       checks.add(ofRollback(options, source));
     }
     PatroniCheck.of(source).ifPresent(checks::add);
@@ -67,7 +67,7 @@ public final class LockChecks {
         Verdict.FINE,
         "the destination holds each lease until its client has left the source, so locks stay safe"
             + " if the migration's process dies",
-        options.strategy().machines().isPresent() ? "" : DESTINATION_FLAGS);
+        options.machines().isPresent() ? "" : DESTINATION_FLAGS);
   }
 
   static PreflightCheck throughApi() {
@@ -103,8 +103,7 @@ public final class LockChecks {
   /** Empty if a rollback can hold the source's leases through its peer ports. */
   static Optional<PreflightCheck> riskOfRollback(MigrationOptions options, EtcdConnection source) {
     List<TlsOptions> candidates =
-        Stream.concat(Stream.of(options.source().tls()), options.strategy().peerTls().stream())
-            .toList();
+        Stream.concat(Stream.of(options.source().tls()), options.peerTls().stream()).toList();
     return PeerPorts.whyUnreachable(source, candidates).map(LockChecks::unreachablePeers);
   }
 

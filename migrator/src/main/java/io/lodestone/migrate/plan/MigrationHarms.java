@@ -54,8 +54,8 @@ public record MigrationHarms(
     if (!RaftIndexes.issuesTokens(source) || !UserCopy.isPossible(destination)) {
       return false;
     }
-    return options.strategy().copyUsers()
-        || (!options.keepsUsers()
+    return options.settings().copyUsers()
+        || (!options.settings().keepsUsers()
             && options.destination().credentials().isPresent()
             && UserTransfer.ownUser(options).isEmpty()
             && UserCopy.replacesNothing(destination));
@@ -63,7 +63,7 @@ public record MigrationHarms(
 
   /** Returns the harm of leaving the source's v2 keys there. */
   public List<Harm> ofV2Keys() {
-    return options.strategy().method() == MigrationMethod.BY_MEMBERS
+    return options.settings().method() == MigrationMethod.BY_MEMBERS
             || source.isKine()
             || !V2Checks.areServedBy(source)
         ? List.of()
@@ -78,7 +78,7 @@ public record MigrationHarms(
 
   /** Returns the harm of a cutover now, by the method that the options name. */
   public List<Harm> ofLocks(boolean seedsLate) {
-    MigrationMethod method = options.strategy().method();
+    MigrationMethod method = options.settings().method();
     return method == MigrationMethod.BY_MEMBERS || source.isKine()
         ? List.of()
         : ofLocks(method == MigrationMethod.BY_LOG || seedsLate, source::leases);
@@ -90,11 +90,12 @@ public record MigrationHarms(
    * @param held whether the destination holds every lease when it opens
    */
   public List<Harm> ofLocks(boolean held, Supplier<Set<LeaseId>> leases) {
-    if ((held && options.fence() == FenceKind.ALARM) || !mayHaveLock(source, leases.get())) {
+    if ((held && options.settings().fence() == FenceKind.ALARM)
+        || !mayHaveLock(source, leases.get())) {
       return List.of();
     }
     PreflightCheck risk =
-        held ? LockChecks.expiringSource(options.fence()) : LockChecks.throughApi();
+        held ? LockChecks.expiringSource(options.settings().fence()) : LockChecks.throughApi();
     return List.of(ofLeases("source", risk));
   }
 
@@ -114,7 +115,7 @@ public record MigrationHarms(
 
   /** Returns the harms of copying the destination's writes back, and of reopening the source. */
   public static List<Harm> ofRollback(MigrationOptions options) {
-    if (options.strategy().method() == MigrationMethod.BY_MEMBERS) {
+    if (options.settings().method() == MigrationMethod.BY_MEMBERS) {
       return List.of();
     }
     List<Harm> harms = new ArrayList<>();

@@ -88,12 +88,12 @@ public final class Preflight {
     }
     checks.addAll(TlsChecks.ofBothSides(options));
     checkFreeSpace(options.directory(), 2 * bytes);
-    if (options.lateSeed() || source.isKine()) {
+    if (options.settings().lateSeed() || source.isKine()) {
       lateSeed();
     }
     if (options.seed().isPresent()) {
       target(options.seed().get(), bytes);
-      if (options.strategy().machines().isEmpty()) { // Otherwise their settings are checked.
+      if (options.machines().isEmpty()) { // Otherwise their settings are checked.
         QuotaChecks.ofDefault(source).ifPresent(checks::add);
       }
     } else if (!source.isKine()) {
@@ -112,7 +112,7 @@ public final class Preflight {
     ReplayCheck replay = new ReplayCheck(source, destination, options);
     checks.add(synthesis.isPresent() ? replay.ofResumedRun() : replay.ofFirstRun(scratch()));
     checks.add(CutoverEffects.ofRunningDestination(options));
-    if (options.strategy().copyUsers()) {
+    if (options.settings().copyUsers()) {
       copyableUsers();
     }
     QuotaChecks.ofRunning(source, destination).ifPresent(checks::add);
@@ -267,8 +267,8 @@ public final class Preflight {
         "the source writes " + Quantities.count(Math.round(rate), "revision") + " per second";
     checks.add(
         rate > replayed
-                && !options.lateSeed()
-                && options.strategy().method() == MigrationMethod.BY_API
+                && !options.settings().lateSeed()
+                && options.settings().method() == MigrationMethod.BY_API
             ? PreflightCheck.warning(
                     "rate",
                     what
@@ -282,8 +282,8 @@ public final class Preflight {
   }
 
   private void recommendMethod() {
-    if (options.strategy().method() == MigrationMethod.BY_API
-        && !options.lateSeed()
+    if (options.settings().method() == MigrationMethod.BY_API
+        && !options.settings().lateSeed()
         && options.seed().filter(NewEtcdDirectories.class::isInstance).isPresent()) {
       checks.add(
           new PreflightCheck(
@@ -300,7 +300,7 @@ public final class Preflight {
   private void lateSeed() {
     String what = "the destination is written and started while writers wait";
     checks.add(
-        options.hooks().start().isPresent()
+        options.settings().hooks().start().isPresent()
             ? PreflightCheck.fine("seed", what)
             : PreflightCheck.warning(
                     "seed",

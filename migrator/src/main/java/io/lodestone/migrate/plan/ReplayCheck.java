@@ -41,7 +41,7 @@ record ReplayCheck(EtcdConnection source, EtcdConnection destination, MigrationO
                     FollowOptions.in(work.path()),
                     Clock.systemUTC())
                 .openAtBase(Reason.INITIAL)) {
-      HistorySynthesisCheck.require(base, destination, options.timeout());
+      HistorySynthesisCheck.require(base, destination, options.settings().timeout());
       return cost;
     } catch (LodestoneException e) {
       if (UnavailableException.isAbsence(e)) {

@@ -76,13 +76,11 @@ public final class TlsChecks {
               "the destination's endpoints have http://, so no TLS option applies to them",
               "write https:// if it uses TLS"));
     }
-    if (options.strategy().method() == MigrationMethod.BY_LOG
+    if (options.settings().method() == MigrationMethod.BY_LOG
         && options.seed().orElse(null) instanceof NewEtcdDirectories seed) {
       for (MemberSpec member : seed.cluster().members()) {
         checks.addAll(
-            ofNewPeer(
-                Endpoint.parse(member.peerUrls().get(0)),
-                options.strategy().peerTls().orElse(tls)));
+            ofNewPeer(Endpoint.parse(member.peerUrls().get(0)), options.peerTls().orElse(tls)));
       }
     }
     return checks.stream().distinct().toList();
@@ -205,7 +203,7 @@ public final class TlsChecks {
    */
   public static List<PreflightCheck> ofOldPeers(MigrationOptions options, List<Member> members)
       throws InterruptedException {
-    TlsOptions tls = options.strategy().peerTls().orElse(options.destination().tls());
+    TlsOptions tls = options.peerTls().orElse(options.destination().tls());
     List<PreflightCheck> checks = new ArrayList<>();
     try (PeerClient client = new PeerClient(Optional.of(PeerTlsSettings.ofClient(tls)))) {
       for (String url :
@@ -219,7 +217,7 @@ public final class TlsChecks {
               PreflightCheck.fine(NAME, url + " and the new members' files trust each other"));
         } catch (IOException e) {
           // The clients' files may differ from the peers', so only the peers' own prove a problem.
-          boolean proved = isTlsFailure(e) && options.strategy().peerTls().isPresent();
+          boolean proved = isTlsFailure(e) && options.peerTls().isPresent();
           checks.add(
               new PreflightCheck(
                   NAME,

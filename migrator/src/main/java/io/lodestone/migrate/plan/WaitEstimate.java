@@ -32,12 +32,12 @@ public final class WaitEstimate {
       EtcdConnection source, MigrationOptions options, long databaseBytes, double roundTripMillis) {
     double mib = databaseBytes / (double) (1 << 20);
     double commits =
-        options.strategy().method() == MigrationMethod.BY_LOG ? COMMITS_BY_LOG : COMMITS_BY_API;
+        options.settings().method() == MigrationMethod.BY_LOG ? COMMITS_BY_LOG : COMMITS_BY_API;
     double millis =
         FIXED_MILLIS + Math.max(commits * commitMillis(source), ROUND_TRIPS * roundTripMillis);
-    if (options.lateSeed()) {
+    if (options.settings().lateSeed()) {
       millis += START_MILLIS + START_MILLIS_PER_MIB * mib;
-    } else if (options.strategy().hashTiming().isInFence(databaseBytes)) {
+    } else if (options.settings().hashTiming().isInFence(databaseBytes)) {
       millis += HASH_MILLIS_PER_MIB * mib;
     }
     return Math.round(millis / 10) * 10;

@@ -50,7 +50,7 @@ public final class ApiReplay extends FollowingMethod {
       DestinationSeeding.startUnlessRunning(migration);
       // Leases run out as soon as there is a leader, so their renewal must not wait for every
       // member.
-      DestinationSeeding.awaitLeader(destination, options.timeout(), tracker);
+      DestinationSeeding.awaitLeader(destination, options.settings().timeout(), tracker);
     }
     DestinationReplay replay = DestinationReplay.connect(migration);
     transition.adopt(replay::close);

@@ -52,7 +52,8 @@ public record EtcdDataPath(MigrationContext migration) implements DataPath {
     }
     // The auth fence changes the source's roles.
     List<String> changed = new ArrayList<>(migration.comparison().users());
-    changed.removeIf(one -> options.fence() == FenceKind.AUTH && one.startsWith("role "));
+    changed.removeIf(
+        one -> options.settings().fence() == FenceKind.AUTH && one.startsWith("role "));
     if (Stream.of(migration.source(), migration.destination())
             .flatMap(side -> side.authState().stream())
             .map(AuthState::enabled)

@@ -239,7 +239,7 @@ final class ReverseReplication implements Recording {
   public Optional<String> prove(long last) throws IOException, InterruptedException {
     try (ReplayProof running = digests.orElseThrow()) {
       digests = Optional.empty();
-      if (migration.options().strategy().hashTiming() != HashTiming.IN_FENCE
+      if (migration.options().settings().hashTiming() != HashTiming.IN_FENCE
           && migration.journal().last(Event.DIFFERED).isEmpty()
           && running.finishAt(last)) {
         return Optional.of(RunningProof.NAME);

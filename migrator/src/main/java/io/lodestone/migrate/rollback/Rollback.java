@@ -394,7 +394,8 @@ public final class Rollback {
     if (tracker.journal().state().outcome().isPresent()) {
       tracker.recordResult(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
     } else if (tracker.position().clientsSent()) {
-      tracker.enter(run.options().keepWayBack() ? Phase.REVERSE_SYNC : Phase.AWAIT_CLIENTS);
+      tracker.enter(
+          run.options().settings().keepRollback() ? Phase.REVERSE_SYNC : Phase.AWAIT_CLIENTS);
     } else {
       tracker.enter(Phase.CUTOVER);
     }

@@ -73,7 +73,7 @@ public record MigrationContext(
   /** Whether HashKV is compared while writers wait. */
   public boolean hashesInFence() {
     return options()
-        .strategy()
+        .settings()
         .hashTiming()
         .isInFence(source.status(source.endpoints().get(0)).getDbSizeInUse());
   }
@@ -100,7 +100,8 @@ public record MigrationContext(
   /** The settings for following a cluster. Empties the folder {@code spool}. */
   public FollowOptions following(String spool) throws IOException {
     return FollowOptions.in(directory().fresh(spool))
-        .withIntervals(options().pollInterval(), Duration.ofSeconds(10), Duration.ofHours(1));
+        .withIntervals(
+            options().settings().pollInterval(), Duration.ofSeconds(10), Duration.ofHours(1));
   }
 
   public static RevisionSource changesOf(EtcdConnection cluster, FollowOptions follow) {

@@ -110,23 +110,22 @@ public final class DestinationSeeding {
       throws IOException, InterruptedException {
     EtcdConnection destination = migration.destination();
     MigrationOptions options = migration.options();
-    if (options.strategy().hosts().isPresent()
+    if (options.hosts().isPresent()
         && options.seed().orElse(null) instanceof NewEtcdDirectories seeded) {
       for (MemberSpec member : seeded.cluster().members()) {
         options
-            .strategy()
             .hosts()
             .get()
             .start(member, Objects.requireNonNull(seeded.directories().get(member.name())));
       }
       return true;
     }
-    if (options.hooks().start().isEmpty()
+    if (options.settings().hooks().start().isEmpty()
         || destination.isRunning(destination.endpoints().get(0))) {
       return false;
     }
     migration.tracker().waitFor("the start command");
-    migration.hooks().run("start", options.hooks().start());
+    migration.hooks().run("start", options.settings().hooks().start());
     return true;
   }
 

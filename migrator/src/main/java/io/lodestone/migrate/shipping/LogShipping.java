@@ -80,7 +80,7 @@ public final class LogShipping extends FollowingMethod {
               migration.destination(),
               migration.snapshots(),
               migration.directory().fresh("base"),
-              new RetryingCalls(migration.options().timeout()),
+              new RetryingCalls(migration.options().settings().timeout()),
               checkpoint);
       try {
         sink.start();
@@ -118,9 +118,9 @@ public final class LogShipping extends FollowingMethod {
   private Leader leader(Runnable checkpoint) {
     return new Leader(
         placeholders(),
-        options.strategy().peerTls().orElse(options.destination().tls()),
+        options.peerTls().orElse(options.destination().tls()),
         migration.tracker().journal(),
-        options.timeout(),
+        options.settings().timeout(),
         checkpoint,
         tracker::waitFor);
   }

@@ -121,7 +121,8 @@ final class World {
     }
     proxies.ifPresent(builder::proxies);
     MigrationOptions options = builder.options();
-    HookRunner noShell = new HookRunner(options.directory(), Map.of(), options.timeout());
+    HookRunner noShell =
+        new HookRunner(options.directory(), Map.of(), options.settings().timeout());
     return new MigrationControl(
         new ClientSwitches(options, noShell, Optional.of(new Switch(process))),
         MigrationListener.SILENT,

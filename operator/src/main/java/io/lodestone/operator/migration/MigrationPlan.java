@@ -46,7 +46,8 @@ record MigrationPlan(List<PreflightCheck> checks, boolean seeds) {
         found.stream().anyMatch(check -> check.name().equals(ReplayCostCheck.TOO_MANY_REVISIONS));
     Optional<String> obstacle = wanted ? seedObstacle(pods, seed) : Optional.empty();
     boolean seeds = wanted && obstacle.isEmpty();
-    boolean fenceFailsScript = pods.probesByScript() && seed.options().fence() == FenceKind.ALARM;
+    boolean fenceFailsScript =
+        pods.probesByScript() && seed.options().settings().fence() == FenceKind.ALARM;
     List<PreflightCheck> checks = new ArrayList<>();
     for (PreflightCheck check : found) {
       if (check.name().equals(ReplayCostCheck.TOO_MANY_REVISIONS)) {

@@ -63,7 +63,7 @@ record ReplacementBackend(ReplacementWorld world, SimulatedProcess process)
   @Override
   public List<PreflightCheck> plan(MigrationOptions options)
       throws IOException, InterruptedException {
-    return MachinePreconditions.problems(options.strategy().machines().orElseThrow());
+    return MachinePreconditions.problems(options.machines().orElseThrow());
   }
 
   @Override

@@ -153,7 +153,8 @@ final class ReplacementWorld {
             .leaseGrace(Duration.ofSeconds(1))
             .timeout(Duration.ofSeconds(8));
     MigrationOptions options = (keepsRollback ? builder.keepRollback() : builder).options();
-    HookRunner noShell = new HookRunner(options.directory(), Map.of(), options.timeout());
+    HookRunner noShell =
+        new HookRunner(options.directory(), Map.of(), options.settings().timeout());
     return new MigrationControl(
         new ClientSwitches(options, noShell, Optional.empty()),
         MigrationListener.SILENT,

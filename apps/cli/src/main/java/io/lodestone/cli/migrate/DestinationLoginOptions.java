@@ -5,7 +5,6 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterLogin;
 import io.lodestone.client.ClusterSide;
 import io.lodestone.client.Credentials;
-import io.lodestone.relocation.MigrationSpec;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.tls.SecretSource;
@@ -34,7 +33,7 @@ final class DestinationLoginOptions implements SettingsFile.Section {
 
   @Override
   public void read(SettingsGroup file) {
-    inFile = MigrationSpec.Destination.readLogin(file);
+    inFile = ClusterLogin.readAsOptions(file, "to-user", "to-password-file", Optional.empty());
   }
 
   /** Returns what the options and the command's own file say. */

@@ -5,7 +5,8 @@ import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.SettingsFile;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterAccess;
-import io.lodestone.relocation.MigrationSpec;
+import io.lodestone.client.ClusterLogin;
+import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsGroup;
 import java.nio.file.Path;
@@ -48,7 +49,15 @@ final class DestinationOptions implements SettingsFile.Section {
 
   @Override
   public void read(SettingsGroup file) {
-    inFile = MigrationSpec.Destination.readAccess(file);
+    inFile =
+        new ClusterAccess(
+            ClusterAccess.readEndpoints(file, "to-endpoints"),
+            ClusterAccess.Tls.of(
+                file.value("to-cacert", FilePaths::parse),
+                file.value("to-cert", FilePaths::parse),
+                file.value("to-key", FilePaths::parse)),
+            ClusterLogin.NONE,
+            Optional.empty());
   }
 
   /** Returns what the options and the command's own file say. */

@@ -1,44 +1,55 @@
 package io.lodestone.cli.migrate;
 
-import com.google.common.collect.Sets;
 import io.lodestone.api.Consent;
+import io.lodestone.api.Harm;
 import io.lodestone.cli.option.AcceptOption;
 import io.lodestone.cli.option.AccessOptions;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
-import io.lodestone.migrate.FenceKind;
+import io.lodestone.cli.option.CommandAccess;
+import io.lodestone.cli.option.SettingsFile;
+import io.lodestone.cli.option.SshOptions;
+import io.lodestone.client.ClusterAccess;
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.MigrationOptions.Hooks;
-import io.lodestone.relocation.MigrationSpec;
+import io.lodestone.migrate.MigrationSettings;
+import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.access.AccessRequest;
 import io.lodestone.restore.access.AccessResolver;
 import io.lodestone.restore.access.RepositoryRequest;
 import io.lodestone.restore.access.SettingsLocation;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that all commands on a migration share. They complete its file. */
+/**
+ * The options that all commands on a migration share, and the keys of {@code migration.yaml}. The
+ * plain values are the {@link MigrationSettings}; {@link ConfiguredMigration} makes the job's parts
+ * of the others.
+ */
 public final class MigrateOptions implements AccessOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
+  @Spec private CommandSpec shared;
+
   @Mixin private final MigrationFileOption config = new MigrationFileOption();
-
-  @Mixin private final MigrationDirOption directory = new MigrationDirOption();
-
-  @Mixin private final ClusterOptions source = new ClusterOptions();
-  @Mixin private final DestinationOptions destination = new DestinationOptions();
-  @Mixin private final StrategyOptions strategy = new StrategyOptions();
-  @Mixin private final AcceptOption accept = new AcceptOption();
+  @Mixin final MigrationDirOption directory = new MigrationDirOption();
+  @Mixin final ClusterOptions source = new ClusterOptions();
+  @Mixin final DestinationOptions destination = new DestinationOptions();
 
   @Option(
       names = "--to-initial-cluster",
@@ -47,7 +58,7 @@ public final class MigrateOptions implements AccessOptions {
       paramLabel = "NAME=URL",
       description =
           "every member of the new cluster and its peer URL, as in etcd's --initial-cluster")
-  private List<String> initialCluster = List.of();
+  List<String> initialCluster = List.of();
 
   @Option(
       names = "--to-initial-cluster-token",
@@ -59,75 +70,64 @@ public final class MigrateOptions implements AccessOptions {
       names = "--to-data-dir",
       paramLabel = "DIR",
       description = "write each new member's data directory to DIR/<name>")
-  private Optional<Path> dataDir = Optional.empty();
+  Optional<Path> dataDir = Optional.empty();
 
   @Option(
       names = "--to-store-dir",
       paramLabel = "DIR",
       description = "instead, write the data directory for a lodestone store")
-  private Optional<Path> storeDir = Optional.empty();
+  Optional<Path> storeDir = Optional.empty();
+
+  @Mixin final MigrationSettings values = new MigrationSettings();
 
   @Option(
-      names = "--to-running",
+      names = "--to-peer-cacert",
+      paramLabel = "FILE",
       description =
-          "instead, replay everything into a running, empty destination through its API,"
-              + " one transaction per revision; see --copy-users")
-  private Optional<Boolean> running = Optional.empty();
+          "for --by-log and --by-members: the CA of the new members' peer ports; default: --to-cacert")
+  private Optional<Path> peerCa = Optional.empty();
 
   @Option(
-      names = "--start-command",
-      paramLabel = "COMMAND",
+      names = "--to-peer-cert",
+      paramLabel = "FILE",
+      description = "the client certificate for those ports; default: --to-cert")
+  private Optional<Path> peerCertificate = Optional.empty();
+
+  @Option(
+      names = "--to-peer-key",
+      paramLabel = "FILE",
+      description = "its private key; default: --to-key")
+  private Optional<Path> peerKey = Optional.empty();
+
+  @Option(
+      names = "--hosts",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "[USER@]HOST",
       description =
-          "command that starts the destination on the new data directories and returns;"
-              + " without it, start the destination yourself")
-  private Optional<String> startCommand = Optional.empty();
+          "instead of --start-command: the new members' hosts, in the order of"
+              + " --to-initial-cluster; their data is copied there over ssh, and their systemd"
+              + " units are started; with --by-members and --source-hosts, they are also configured, and API servers and backup agents are moved")
+  List<String> hosts = List.of();
 
   @Option(
-      names = "--stop-command",
-      paramLabel = "COMMAND",
+      names = "--source-hosts",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "[USER@]HOST",
       description =
-          "command that stops the destination and returns; needed to seed it again, if the"
-              + " source writes faster than the destination can replay or an attempt with"
-              + " --late-seed fails")
-  private Optional<String> stopCommand = Optional.empty();
+          "the last step: stop and disable the old members' systemd units on these hosts,"
+              + " over ssh; their data stays")
+  List<String> sourceHosts = List.of();
 
   @Option(
-      names = "--late-seed",
+      names = "--installation",
+      paramLabel = "UNIT",
       description =
-          "for a source that writes faster than a destination can replay: keep a local"
-              + " copy, and write and start the destination only after the source is fenced;"
-              + " writers wait meanwhile")
-  private Optional<Boolean> lateSeed = Optional.empty();
+          "the old members' unit or container, if their machines have several; with --by-log and --hosts, the new members are set up with its settings")
+  Optional<String> installation = Optional.empty();
 
-  @Option(
-      names = "--fence",
-      paramLabel = "HOW",
-      description =
-          "how to stop writes on the source for the cutover: alarm (the default; raises a"
-              + " CORRUPT alarm, which your monitoring will report), auth (revokes write"
-              + " permissions from roles; root can still write, and leases still expire), hook"
-              + " (runs --fence-command), or none (you stop the writers yourself)")
-  private Optional<FenceKind> fence = Optional.empty();
-
-  @Option(
-      names = "--fence-command",
-      paramLabel = "COMMAND",
-      description = "command that stops the writers and returns")
-  private Optional<String> fenceCommand = Optional.empty();
-
-  @Option(
-      names = "--unfence-command",
-      paramLabel = "COMMAND",
-      description = "command that lets the writers continue if the cutover is aborted")
-  private Optional<String> unfenceCommand = Optional.empty();
-
-  @Option(
-      names = "--cutover-command",
-      paramLabel = "COMMAND",
-      description =
-          "command that points the clients at the destination, for example through DNS, a"
-              + " load balancer or their configuration")
-  private Optional<String> cutoverCommand = Optional.empty();
+  @Mixin final SshOptions ssh = new SshOptions();
 
   @Option(
       names = "--proxies",
@@ -138,48 +138,13 @@ public final class MigrateOptions implements AccessOptions {
           "all Lodestone proxies that the clients use, comma-separated; they hold writes"
               + " during a cutover or rollback and are then switched; https:// uses the source's"
               + " TLS options")
-  private List<String> proxies = List.of();
+  List<String> proxies = List.of();
 
   @Option(
       names = "--proxy-token-file",
       paramLabel = "FILE",
       description = "file with the proxies' admin token")
-  private Optional<Path> proxyTokenFile = Optional.empty();
-
-  @Option(
-      names = "--rollback-command",
-      paramLabel = "COMMAND",
-      description = "command that points the clients back at the source")
-  private Optional<String> rollbackCommand = Optional.empty();
-
-  @Option(
-      names = {"--keep-rollback", "--keep-way-back"},
-      description =
-          "keep running after the cutover and record the destination's writes, so that"
-              + " 'migrate rollback' loses nothing; ends with 'migrate rollback' or 'migrate finish'")
-  private Optional<Boolean> keepWayBack = Optional.empty();
-
-  @Option(
-      names = {"--timeout", "--patience"},
-      paramLabel = "TIME",
-      description =
-          "how long to wait for the destination to start or come back, and for each"
-              + " command; default: 10m")
-  private Optional<Duration> timeout = Optional.empty();
-
-  @Option(
-      names = {"--poll-interval", "--look-interval"},
-      paramLabel = "TIME",
-      description =
-          "how often to poll leases and compactions, which a watch does not report; default: 1s")
-  private Optional<Duration> pollInterval = Optional.empty();
-
-  @Option(
-      names = "--lease-grace",
-      paramLabel = "TIME",
-      description =
-          "after the cutover, how long leases are kept alive for clients that are still switching; default: 30s")
-  private Optional<Duration> leaseGrace = Optional.empty();
+  Optional<Path> proxyTokenFile = Optional.empty();
 
   @Option(
       names = "--listen",
@@ -187,9 +152,12 @@ public final class MigrateOptions implements AccessOptions {
       description =
           "address on which 'migrate run' serves /metrics for Prometheus; port 0 picks a"
               + " free port; default: off")
-  private Optional<InetSocketAddress> listen = Optional.empty();
+  Optional<InetSocketAddress> listen = Optional.empty();
+
+  @Mixin private final AcceptOption accept = new AcceptOption();
 
   private final Optional<Path> defaultFile;
+  private Map<String, Object> inFile = Map.of();
   private Optional<ConfiguredMigration> migration = Optional.empty();
 
   /** Takes {@code migration.yaml} of the working directory, unless the options name a migration. */
@@ -212,8 +180,10 @@ public final class MigrateOptions implements AccessOptions {
   }
 
   static MigrationOptions read(Path file, AccessResolver access) {
-    MigrationSpec spec = MigrationSpec.read(file, group -> group.text("output"));
-    return new ConfiguredMigration(spec, access, Optional.of(file)).builder().options();
+    CommandSpec run = CommandSpec.forAnnotatedObject(new MigrateRunCommand());
+    MigrateOptions options = CommandAccess.partsOf(run, MigrateOptions.class).get(0);
+    options.complete(Optional.of(file), access);
+    return options.builder().options();
   }
 
   @Override
@@ -222,17 +192,18 @@ public final class MigrateOptions implements AccessOptions {
         directory.given().isPresent()
             || source.namesTarget()
             || !destination.given().endpoints().isEmpty();
-    Optional<Path> otherwise = defaultFile.filter(any -> !namesMigration);
-    MigrationSpec inFile = config.read(command, otherwise);
-    MigrationSpec spec = over(inFile);
+    complete(config.find(defaultFile.filter(any -> !namesMigration)), access);
+  }
+
+  private void complete(Optional<Path> file, AccessResolver access) {
+    inFile = file.map(path -> MigrationFileOption.read(path, command)).orElse(Map.of());
     // A command on the command line is meant for the working directory.
     boolean commandsAreInFile =
-        spec.hooks().equals(inFile.hooks())
-            && spec.machines().retireCommand().equals(inFile.machines().retireCommand());
+        given().entrySet().stream()
+            .filter(setting -> setting.getKey().matches("(?!remote).*-command"))
+            .allMatch(setting -> setting.getValue().equals(inFile.get(setting.getKey())));
     migration =
-        Optional.of(
-            new ConfiguredMigration(
-                spec, access, config.find(otherwise).filter(any -> commandsAreInFile)));
+        Optional.of(new ConfiguredMigration(this, access, file.filter(any -> commandsAreInFile)));
   }
 
   ConfiguredMigration migration() {
@@ -248,56 +219,59 @@ public final class MigrateOptions implements AccessOptions {
 
   /** Returns the harms that the options and the file accept. */
   Consent consent() {
-    return migration().spec().run().accept();
+    Set<Harm.Kind> kinds = new HashSet<>(accept.consent().accepted());
+    if (inFile.get("accept") instanceof List<?> saved) {
+      saved.forEach(kind -> kinds.add((Harm.Kind) kind));
+    }
+    return new Consent(kinds);
   }
 
-  private MigrationSpec over(MigrationSpec file) {
-    return new MigrationSpec(
-        source.given().or(file.source()),
-        over(file.destination()),
-        strategy.method(file.method(), lateSeed, running),
-        over(file.hooks()),
-        strategy.machines(file.machines()),
-        over(file.cutover()),
-        over(file.run()));
+  /** Parses the new members. Fails with a hint if they are malformed. */
+  ClusterSpec cluster() {
+    return InitialCluster.parse(token.orElse("etcd-cluster"), initialCluster);
   }
 
-  private MigrationSpec.Destination over(MigrationSpec.Destination file) {
-    return new MigrationSpec.Destination(
-        destination.given().or(file.access()),
-        strategy.peerTls().or(file.peerTls()),
-        initialCluster.isEmpty() ? file.initialCluster() : initialCluster,
-        token.or(file::token),
-        dataDir.or(file::dataDir),
-        storeDir.or(file::storeDir));
+  /** Returns none if the options name none. */
+  List<MemberSpec> members() {
+    return initialCluster.isEmpty() ? List.of() : cluster().members();
   }
 
-  private Hooks over(Hooks file) {
-    return new Hooks(
-        startCommand.or(file::start),
-        stopCommand.or(file::stop),
-        fenceCommand.or(file::fence),
-        unfenceCommand.or(file::unfence),
-        cutoverCommand.or(file::cutover),
-        rollbackCommand.or(file::rollback));
+  ClusterAccess.Tls peerTls() {
+    return ClusterAccess.Tls.of(peerCa, peerCertificate, peerKey);
   }
 
-  private MigrationSpec.Cutover over(MigrationSpec.Cutover file) {
-    return new MigrationSpec.Cutover(
-        fence.or(file::fence),
-        proxies.isEmpty() ? file.proxies() : proxies,
-        proxyTokenFile.or(file::proxyTokenFile),
-        keepWayBack.or(file::keepRollback),
-        leaseGrace.or(file::leaseGrace),
-        file.whenSteady());
+  /** Whether the migration itself configures the new machines, and moves what it knows. */
+  boolean changesMachines() {
+    return !hosts.isEmpty() && (values.byMembers() || (values.byLog() && installation.isPresent()));
   }
 
-  private MigrationSpec.Run over(MigrationSpec.Run file) {
-    return new MigrationSpec.Run(
-        directory.given().or(file::directory),
-        timeout.or(file::timeout),
-        pollInterval.or(file::pollInterval),
-        listen.or(file::listen),
-        new Consent(Sets.union(accept.consent().accepted(), file.accept().accepted())));
+  /** Returns a sentence for each option that has no effect. */
+  List<String> warnings() {
+    return UnusedOptions.of(given(), values.fence());
+  }
+
+  /** Returns the settings that were given, for a migration from this source, without passwords. */
+  Map<String, Object> toSettings(ClusterAccess from) {
+    Map<String, Object> settings = from.toSettings();
+    destination.given().toSettings().forEach((name, value) -> settings.put("to-" + name, value));
+    settings.putAll(given());
+    settings.computeIfPresent(
+        "accept", (name, typed) -> consent().accepted().stream().sorted().toList());
+    return settings;
+  }
+
+  /** Returns the values from the command line and the file, except how to reach the clusters. */
+  private Map<String, Object> given() {
+    Map<String, Object> given = new LinkedHashMap<>();
+    for (OptionSpec declared : shared.options()) {
+      OptionSpec option = command.findOption(declared.longestName());
+      String name = SettingsFile.key(option);
+      if (SettingsFile.isPlainSetting(option)
+          && (inFile.containsKey(name) || !option.originalStringValues().isEmpty())) {
+        Object value = option.getValue();
+        given.put(name, value instanceof Optional<?> present ? present.orElseThrow() : value);
+      }
+    }
+    return given;
   }
 }

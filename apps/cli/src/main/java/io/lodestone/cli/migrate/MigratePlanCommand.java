@@ -40,8 +40,6 @@ public final class MigratePlanCommand implements Callable<Ending> {
     Migration migration = settings.builder().cutoverWhenSteady().build();
     List<PreflightCheck> checks = new ArrayList<>(migration.plan());
     settings
-        .migration()
-        .spec()
         .warnings()
         .forEach(unused -> checks.add(PreflightCheck.warning("options", unused, "remove it")));
     Report report = new Report();

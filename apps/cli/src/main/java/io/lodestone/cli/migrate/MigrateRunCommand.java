@@ -47,19 +47,17 @@ public final class MigrateRunCommand implements Callable<Ending> {
   @Option(
       names = "--cutover-when-steady",
       description = "cut over automatically, without waiting for 'migrate cutover'")
-  private Optional<Boolean> cutover = Optional.empty();
+  private boolean cutover;
 
   @Override
   public Ending call() throws IOException, InterruptedException {
     MigrationBuilder builder = settings.builder();
     settings
-        .migration()
-        .spec()
         .warnings()
         .forEach(unused -> LOG.atWarn().addKeyValue("reason", unused).log("an option is not used"));
     DirectoryOwnerHint.beforeCreating(settings.migration().seedDirectories())
         .ifPresent(command.commandLine().getErr()::println);
-    if (cutover.orElse(settings.migration().spec().cutover().whenSteady())) {
+    if (cutover) {
       builder.cutoverWhenSteady();
     }
     Optional<MetricsServer> metrics = settings.migration().openMetricsPort();

@@ -19,7 +19,6 @@ import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.journal.Position;
-import io.lodestone.relocation.MigrationSpec;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -62,9 +61,8 @@ public final class MigrateStatusCommand implements Callable<Ending> {
 
   @Override
   public Ending call() throws IOException, InterruptedException {
-    MigrationSpec spec = settings.migration().spec();
-    MigrationDirectory opened = new MigrationDirectory(spec.run().directoryOrDefault());
-    if (opened.entriesIfBegun().isEmpty() && !spec.destination().access().endpoints().isEmpty()) {
+    MigrationDirectory opened = new MigrationDirectory(settings.directory.path());
+    if (opened.entriesIfBegun().isEmpty() && !settings.destination.given().endpoints().isEmpty()) {
       throw withoutJournal(opened, settings.builder().build().findLiveSide());
     }
     Instant asked = Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());

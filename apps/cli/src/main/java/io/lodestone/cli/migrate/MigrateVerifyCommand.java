@@ -20,7 +20,6 @@ import io.lodestone.compare.ValueComparison;
 import io.lodestone.kubernetes.codec.EncryptionConfiguration;
 import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.migrate.run.WaitNotice;
-import io.lodestone.relocation.MigrationSpec;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,12 +107,9 @@ public final class MigrateVerifyCommand implements Callable<Ending> {
 
   @Override
   public Ending call() throws IOException, InterruptedException {
-    MigrationSpec file = config.read(command, Optional.empty());
-    ClusterChoice choice =
-        new ClusterChoice(source.given().or(file.source()), Program.of(command).access());
-    ClientOptions to =
-        DestinationOptions.toClientOptions(
-            destination.given().or(file.destination().access()), choice);
+    config.find(Optional.empty()).ifPresent(file -> MigrationFileOption.read(file, command));
+    ClusterChoice choice = new ClusterChoice(source.given(), Program.of(command).access());
+    ClientOptions to = DestinationOptions.toClientOptions(destination.given(), choice);
     try (ScratchDirectory work = ScratchDirectory.create("verify");
         EtcdConnection theirs =
             EtcdConnection.open(choice.toClientOptions().forSide(ClusterSide.SOURCE));

@@ -1,11 +1,15 @@
 package io.lodestone.cli.migrate;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.net.HostAndPort;
+import io.lodestone.cli.option.Converters;
 import io.lodestone.migrate.plan.MethodChoice;
 import io.lodestone.migrate.plan.MigrationDefaults;
 import io.lodestone.relocation.Layout;
-import io.lodestone.relocation.MigrationSpec;
+import io.lodestone.settings.Durations;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,10 +43,10 @@ final class MigrationDraft {
   /**
    * @param folder where the migration's directories go, unless the options name them
    */
-  MigrationDraft(CommandSpec command, MigrationSpec spec, MethodChoice choice, Path folder) {
+  MigrationDraft(CommandSpec command, Map<String, Object> given, MethodChoice choice, Path folder) {
     this.command = command;
-    add(spec);
-    if (METHODS.stream().anyMatch(settings::containsKey)) {
+    add(given);
+    if (METHODS.stream().anyMatch(this::isOn)) {
       findings.add("The method below was given on the command line.");
     } else {
       addMethod(choice);
@@ -53,9 +57,9 @@ final class MigrationDraft {
 
   /** Drafts a migration that needs no commands, since it changes the machines itself. */
   MigrationDraft(
-      CommandSpec command, MigrationSpec spec, Layout layout, MigrationDefaults defaults) {
+      CommandSpec command, Map<String, Object> given, Layout layout, MigrationDefaults defaults) {
     this.command = command;
-    add(spec);
+    add(given);
     settings.put(layout.newCluster() ? "by-log" : "by-members", "true");
     layout.installation().ifPresent(name -> settings.put("installation", scalar(name)));
     settings.putIfAbsent("source-hosts", list(layout.oldHosts()));
@@ -84,14 +88,13 @@ final class MigrationDraft {
     return isOn("hosts") && (isOn("by-members") || (isOn("by-log") && isOn("installation")));
   }
 
-  private void add(MigrationSpec spec) {
-    spec.toSettings()
-        .forEach(
-            (name, value) ->
-                settings.put(name, value instanceof List<?> values ? list(values) : scalar(value)));
+  private void add(Map<String, Object> given) {
+    given.forEach(
+        (name, value) ->
+            settings.put(name, value instanceof List<?> values ? list(values) : scalar(value)));
 
-    if (settings.containsKey("to-password-file")) {
-      spec.source().login().user().ifPresent(user -> settings.putIfAbsent("to-user", scalar(user)));
+    if (settings.containsKey("to-password-file") && settings.containsKey("user")) {
+      settings.putIfAbsent("to-user", settings.get("user"));
     }
     suggestLogin("user", "password-file", "/etc/lodestone/password");
     suggestLogin("to-user", "to-password-file", "/etc/lodestone/to-password");
@@ -174,7 +177,20 @@ final class MigrationDraft {
   }
 
   private static String scalar(Object value) {
-    String text = (value instanceof Path path ? path.toAbsolutePath() : value).toString();
+    String text = textOf(value);
     return PLAIN.matcher(text).matches() ? text : TextNode.valueOf(text).toString();
+  }
+
+  private static String textOf(Object value) {
+    if (value instanceof Duration time) {
+      return Durations.text(time);
+    }
+    if (value instanceof Enum<?> constant) {
+      return Converters.word(constant);
+    }
+    if (value instanceof InetSocketAddress at) {
+      return HostAndPort.fromParts(at.getHostString(), at.getPort()).toString();
+    }
+    return (value instanceof Path path ? path.toAbsolutePath() : value).toString();
   }
 }

@@ -1,20 +1,19 @@
 package io.lodestone.cli.migrate;
 
-import io.lodestone.cli.output.OutputOption;
-import io.lodestone.relocation.MigrationSpec;
-import io.lodestone.settings.Booleans;
-import io.lodestone.settings.FilePaths;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.cli.option.SettingsFile;
+import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
+import io.lodestone.settings.YamlFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/** The option {@code --config}, which names the file of a {@link MigrationSpec}. */
+/** The option {@code --config}, which names a file with the options of {@code migrate run}. */
 @NullMarked
 final class MigrationFileOption {
   static final Path DEFAULT_FILE = Path.of("migration.yaml");
@@ -26,43 +25,24 @@ final class MigrationFileOption {
           "YAML file with the options of 'migrate run' as keys, without the leading dashes; options on the command line take precedence")
   private Optional<Path> config = Optional.empty();
 
-  /**
-   * Reads the file; without one, nothing is set.
-   *
-   * @param otherwise is read if it exists, and the option is not given
-   */
-  MigrationSpec read(CommandSpec command, Optional<Path> otherwise) {
-    return find(otherwise)
-        .map(
-            file ->
-                MigrationSpec.read(
-                    file,
-                    group -> {
-                      setOwnOption(
-                          command,
-                          group,
-                          "output",
-                          text -> MigrationSpec.constant(OutputOption.Form.class, text));
-                      setOwnOption(command, group, "output-file", FilePaths::parse);
-                      setOwnOption(command, group, "force", Booleans::required);
-                      setOwnOption(command, group, "merge", Booleans::required);
-                    }))
-        .orElse(MigrationSpec.EMPTY);
-  }
-
-  /** Returns the file that {@link #read} reads. */
+  /** Returns the file of the option, or else {@code otherwise} if that exists. */
   Optional<Path> find(Optional<Path> otherwise) {
     return config.or(() -> otherwise.filter(Files::exists));
   }
 
-  /** A file may also have the options that only this command has. They describe no migration. */
-  private static void setOwnOption(
-      CommandSpec command, SettingsGroup file, String name, Function<String, Object> parser) {
-    OptionSpec option = command.findOption("--" + name);
-    if (option != null) {
-      file.value(name, parser)
-          .filter(any -> option.originalStringValues().isEmpty())
-          .ifPresent(option::setValue);
-    }
+  /**
+   * Sets the options that the command line has left out, and returns what the file says about them
+   * and the others. Fails with all mistakes of the file, each with its line.
+   */
+  @CanIgnoreReturnValue
+  static Map<String, Object> read(Path file, CommandSpec command) {
+    SettingsErrors mistakes = new SettingsErrors(file);
+    SettingsGroup settings = SettingsGroup.of(new YamlFile(file), mistakes);
+    Map<String, Object> values = SettingsFile.fill(command, settings);
+    // One file serves all commands, so the options that only a run has are checked too.
+    SettingsFile.fill(CommandSpec.forAnnotatedObject(new MigrateRunCommand()), settings);
+    settings.checkNames();
+    mistakes.check();
+    return values;
   }
 }

@@ -2,7 +2,6 @@ package io.lodestone.cli.migrate;
 
 import io.lodestone.api.BuildInfo;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.cli.option.SshOptions;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -12,7 +11,6 @@ import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.relocation.Hosts;
 import io.lodestone.relocation.Layout;
 import io.lodestone.relocation.MemberDelivery;
-import io.lodestone.relocation.MigrationSpec;
 import io.lodestone.relocation.SshHosts;
 import io.lodestone.relocation.SshMachines;
 import io.lodestone.restore.machine.ssh.RemoteProgram;
@@ -25,19 +23,16 @@ import org.slf4j.LoggerFactory;
 
 /** Reaches the machines of a migration over ssh. Immutable. */
 @NullMarked
-record MigrationHosts(MigrationSpec spec) {
+record MigrationHosts(MigrateOptions options) {
   Hosts connect() {
     return new SshHosts(
-        host -> programOn(host).command("remote migrate"), spec.run().timeoutOrDefault());
+        host -> programOn(host).command("remote migrate"), options.values.timeout());
   }
 
   /** Copies this program to a machine that lacks this build. */
   private RemoteProgram programOn(String host) throws IOException, InterruptedException {
     // A migration outlives its terminal, so its connections must too.
-    RemoteProgram program =
-        new SshOptions(spec.machines().ssh(), spec.machines().remoteCommand())
-            .programOn(host)
-            .ignoringHangup();
+    RemoteProgram program = options.ssh.programOn(host).ignoringHangup();
     return RemoteProgram.installedFolder().isEmpty()
         ? program
         : program.withBuild(
@@ -50,9 +45,9 @@ record MigrationHosts(MigrationSpec spec) {
   }
 
   void applyTo(MigrationBuilder migration, ClientOptions source, ClientOptions destination) {
-    List<String> hosts = spec.machines().hosts();
-    List<MemberSpec> members = spec.destination().members();
-    if (!hosts.isEmpty() && !spec.method().byMembers()) {
+    List<String> hosts = options.hosts;
+    List<MemberSpec> members = options.members();
+    if (!hosts.isEmpty() && !options.values.byMembers()) {
       migration.hosts(
           (member, directory) -> {
             try (Hosts connections = connect()) {
@@ -61,25 +56,24 @@ record MigrationHosts(MigrationSpec spec) {
             }
           });
     }
-    spec.machines().retireCommand().ifPresent(migration::retireCommand);
-    if (spec.changesMachines()) {
+    if (options.changesMachines()) {
       migration.machines(
           new SshMachines(
               layout(source, members, destination.endpoints()), connect(), Scheduler.system()));
-      if (spec.method().byMembers()) {
+      if (options.values.byMembers()) {
         // This cutover stops no writer, so it need not wait for a request.
         migration.cutoverWhenSteady();
       }
-    } else if (!spec.machines().sourceHosts().isEmpty()) {
+    } else if (!options.sourceHosts.isEmpty()) {
       migration.retirement(() -> retireSource(destination));
     }
   }
 
   private Layout layout(ClientOptions source, List<MemberSpec> members, List<Endpoint> endpoints) {
-    List<String> hosts = spec.machines().hosts();
+    List<String> hosts = options.hosts;
     return new Layout(
         source,
-        spec.machines().sourceHosts(),
+        options.sourceHosts,
         IntStream.range(0, hosts.size())
             .mapToObj(
                 i ->
@@ -89,8 +83,8 @@ record MigrationHosts(MigrationSpec spec) {
                         URI.create(members.get(i).peerUrls().get(0)),
                         URI.create(endpoints.get(i).toString())))
             .toList(),
-        spec.machines().installation(),
-        /* newCluster= */ !spec.method().byMembers());
+        options.installation,
+        /* newCluster= */ !options.values.byMembers());
   }
 
   private void retireSource(ClientOptions destination) throws IOException, InterruptedException {
@@ -102,9 +96,9 @@ record MigrationHosts(MigrationSpec spec) {
               .toList();
     }
     try (Hosts hosts = connect()) {
-      for (String name : spec.machines().sourceHosts()) {
+      for (String name : options.sourceHosts) {
         try {
-          hosts.run(name, host -> host.retireMember(spec.machines().installation(), inUse));
+          hosts.run(name, host -> host.retireMember(options.installation, inUse));
         } catch (LodestoneException e) {
           throw new LodestoneException(
               "the old member on " + name + " could not be stopped (" + e.getMessage() + ")",

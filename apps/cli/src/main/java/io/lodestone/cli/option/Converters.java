@@ -1,10 +1,13 @@
 package io.lodestone.cli.option;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.kubernetes.resource.LabelSelector;
+import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.HashTiming;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.retention.RetentionPolicy;
 import io.lodestone.restore.keys.KeySelection.Rename;
@@ -17,16 +20,22 @@ import io.lodestone.settings.Numbers;
 import io.lodestone.settings.Sizes;
 import io.lodestone.settings.Times;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -56,9 +65,52 @@ public final class Converters {
     line.registerConverter(LabelSelector.class, by(LabelSelector::parse));
     line.registerConverter(Rename.class, by(Converters::rename));
     line.registerConverter(RetentionPolicy.class, by(RetentionPolicy::parse));
+    line.registerConverter(FenceKind.class, by(text -> constant(FenceKind.class, text)));
+    line.registerConverter(HashTiming.class, by(text -> constant(HashTiming.class, text)));
     line.registerConverter(Instant.class, by(text -> time(text, err)));
     line.registerConverter(
         PointInTime.class, by(text -> PointInTime.parse(text, time -> time(time, err))));
+  }
+
+  /** Lets picocli convert one value of an option, without setting it. Fails with a hint. */
+  static Object convert(OptionSpec option, String text) {
+    OptionSpec copy =
+        OptionSpec.builder(option.longestName())
+            .type(option.auxiliaryTypes()[0])
+            .converters(option.converters())
+            .arity("1")
+            .build();
+    CommandLine line = new CommandLine(CommandSpec.create().addOption(copy));
+    register(line.setCaseInsensitiveEnumValuesAllowed(true), new PrintWriter(Writer.nullWriter()));
+    try {
+      line.parseArgs(copy.longestName() + "=" + text);
+      return copy.getValue();
+    } catch (ParameterException e) {
+      throw Throwables.getCausalChain(e).stream()
+          .filter(LodestoneException.class::isInstance)
+          .map(LodestoneException.class::cast)
+          .findFirst()
+          .orElseGet(
+              () ->
+                  new InvalidConfigException(
+                      Throwables.getRootCause(e).getMessage(), "correct it"));
+    }
+  }
+
+  /** Returns a constant as people write it, such as {@code in-fence}. */
+  public static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static <E extends Enum<E>> E constant(Class<E> type, String text) {
+    List<E> all = List.of(type.getEnumConstants());
+    List<String> words = all.stream().map(Converters::word).toList();
+    int index = words.indexOf(text.strip().toLowerCase(Locale.ROOT).replace('_', '-'));
+    if (index < 0) {
+      throw new InvalidConfigException(
+          "'" + text + "' must be one of " + String.join(", ", words), "write one of these words");
+    }
+    return all.get(index);
   }
 
   private static Instant time(String text, PrintWriter err) {

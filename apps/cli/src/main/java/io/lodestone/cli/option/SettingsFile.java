@@ -1,11 +1,14 @@
 package io.lodestone.cli.option;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.Lists;
 import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.settings.YamlFile;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -76,26 +80,76 @@ public final class SettingsFile implements IParameterPreprocessor {
     List<String> behind = List.copyOf(arguments);
     SettingsErrors mistakes = new SettingsErrors(file);
     SettingsGroup settings = SettingsGroup.of(new YamlFile(file), mistakes);
-    CommandAccess.partsOf(command, Section.class).forEach(section -> section.read(settings));
-    for (OptionSpec known : command.options()) {
-      if (!known.longestName().equals(OPTION)
-          && !settings.wasRead(known.longestName().substring(2))) {
-        String setting =
-            Arrays.stream(known.names())
-                .filter(name -> name.startsWith("--"))
-                .map(name -> name.substring(2))
-                .reduce(settings::either)
-                .orElseThrow();
-        Optional<String> value = value(settings, setting, known);
-        if (value.isPresent() && !isSet(behind, known)) {
-          arguments.add("--" + setting + "=" + value.get());
-          places.put(known.longestName(), file.getFileName() + ":" + settings.line(setting));
-          names.put(known.longestName(), "--" + setting);
-        }
+    for (OptionSpec known : readSections(command, settings)) {
+      String setting = nameIn(settings, known);
+      Optional<String> value = value(settings, setting, known);
+      if (value.isPresent() && !isSet(behind, known)) {
+        arguments.add("--" + setting + "=" + value.get());
+        places.put(known.longestName(), file.getFileName() + ":" + settings.line(setting));
+        names.put(known.longestName(), "--" + setting);
       }
     }
     settings.checkNames();
     mistakes.check();
+  }
+
+  /**
+   * Sets the options of a command after it was parsed, unless its command line has them. Returns
+   * the file's values by their {@link #key}, and adds the unusable ones to the group's mistakes.
+   */
+  @CanIgnoreReturnValue
+  public static Map<String, Object> fill(CommandSpec command, SettingsGroup settings) {
+    Map<String, Object> values = new HashMap<>();
+    for (OptionSpec option : readSections(command, settings)) {
+      Optional<?> value = converted(settings, nameIn(settings, option), option);
+      value.ifPresent(present -> values.put(key(option), present));
+      if (value.isPresent() && option.originalStringValues().isEmpty()) {
+        option.setValue(option.typeInfo().isOptional() ? value : value.get());
+      }
+    }
+    return values;
+  }
+
+  /** The name under which an option is written to a file. */
+  public static String key(OptionSpec option) {
+    return keys(option).findFirst().orElseThrow();
+  }
+
+  /** Whether an option can be in a file, and belongs to no {@link Section}. */
+  public static boolean isPlainSetting(OptionSpec option) {
+    return !option.longestName().equals(OPTION)
+        && !option.usageHelp()
+        && !option.versionHelp()
+        && !(option.userObject() instanceof Field field
+            && Section.class.isAssignableFrom(field.getDeclaringClass()));
+  }
+
+  /** Lets the sections read their settings, and returns the options that nobody has read. */
+  private static List<OptionSpec> readSections(CommandSpec command, SettingsGroup settings) {
+    CommandAccess.partsOf(command, Section.class).forEach(section -> section.read(settings));
+    return command.options().stream()
+        .filter(option -> isPlainSetting(option) && !settings.wasRead(key(option)))
+        .toList();
+  }
+
+  private static Stream<String> keys(OptionSpec option) {
+    return Arrays.stream(option.names())
+        .filter(name -> name.startsWith("--"))
+        .map(name -> name.substring(2));
+  }
+
+  private static String nameIn(SettingsGroup settings, OptionSpec option) {
+    return keys(option).reduce(settings::either).orElseThrow();
+  }
+
+  private static Optional<?> converted(SettingsGroup settings, String setting, OptionSpec option) {
+    Function<String, Object> converter = text -> Converters.convert(option, text);
+    if (!option.isMultiValue()) {
+      return settings.value(setting, converter);
+    }
+    List<List<Object>> items =
+        settings.values(setting, text -> Lists.parse(text).stream().map(converter).toList());
+    return Optional.of(items.stream().flatMap(List::stream).toList()).filter(all -> !all.isEmpty());
   }
 
   private static Optional<String> value(SettingsGroup settings, String setting, OptionSpec option) {

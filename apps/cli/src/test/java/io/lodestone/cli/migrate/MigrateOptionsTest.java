@@ -1,12 +1,15 @@
 package io.lodestone.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.api.Harm;
 import io.lodestone.cli.option.CommandAccess;
 import io.lodestone.cli.option.Converters;
-import io.lodestone.relocation.MigrationSpec;
+import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.restore.access.SettingsLocation;
-import io.lodestone.settings.Durations;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -47,38 +50,88 @@ final class MigrateOptionsTest {
     return line;
   }
 
-  private MigrationSpec read(String... arguments) {
+  private MigrateOptions parse(String... arguments) {
     CommandLine line = command();
     line.parseArgs(arguments);
     MigrateOptions settings = line.<Holder>getCommand().settings;
     settings.complete(
         CommandAccess.resolverFor(line.getCommandSpec(), new SettingsLocation(Map.of(), folder)));
-    return settings.migration().spec();
+    return settings;
+  }
+
+  private Map<String, Object> read(String... arguments) {
+    MigrateOptions options = parse(arguments);
+    return options.toSettings(options.source.given());
   }
 
   @Test
   void readsDefaultFileUnlessOptionsNameMigration() throws IOException {
-    assertThat(read().toSettings()).isEmpty();
+    assertThat(read()).isEmpty();
     Files.writeString(file(), "by-log: yes\n");
-    assertThat(read("--timeout=1m").toSettings()).containsOnlyKeys("by-log", "timeout");
+    assertThat(read("--timeout=1m")).containsOnlyKeys("by-log", "timeout");
     for (String option : List.of("--dir=a", "--endpoints=a", "--to-endpoints=a")) {
-      assertThat(read(option).method().byLog()).as(option).isFalse();
+      assertThat(parse(option).values.byLog()).as(option).isFalse();
     }
   }
 
   @Test
   void prefersOptionsOnEitherSideOfFile() throws IOException {
     Files.writeString(file(), "by-log: true\npatience: 1m\nhosts: [a, b]\nfence: auth\n");
-    assertThat(
-            read("--timeout=2m", "--config=" + file(), "--by-log=false", "--hosts=c").toSettings())
+    assertThat(read("--timeout=2m", "--config=" + file(), "--by-log=false", "--hosts=c"))
         .isEqualTo(
             Map.of(
                 "timeout",
-                Durations.text(Duration.ofMinutes(2)),
+                Duration.ofMinutes(2),
                 "hosts",
                 List.of("c"),
                 "fence",
-                "auth"));
+                FenceKind.AUTH,
+                "by-log",
+                false));
+  }
+
+  @Test
+  void prefersSwitchToFileAndAcceptsHarmsOfBoth() throws IOException {
+    Files.writeString(file(), "late-seed: false\naccept: two-lock-holders\n");
+    MigrateOptions options = parse("--late-seed", "--accept=lost-writes");
+
+    assertThat(options.values.lateSeed()).isTrue();
+    assertThat(options.consent().accepted())
+        .containsExactlyInAnyOrder(Harm.Kind.TWO_LOCK_HOLDERS, Harm.Kind.LOST_WRITES);
+  }
+
+  @Test
+  void listsEveryMistakeOfFileWithItsLine() throws IOException {
+    Files.writeString(
+        file(),
+        "timeout: soon\nhash: never\nacept: x\naccept: [all]\ncutover-when-steady: maybe\n");
+
+    assertThatThrownBy(() -> parse("--timeout=1m"))
+        .isInstanceOfSatisfying(
+            InvalidConfigException.class,
+            e ->
+                assertThat(e.hint())
+                    .containsSubsequence(
+                        ":1:10: timeout: 'soon'",
+                        ":2:7: hash: 'never' must be one of",
+                        ":3:1: unknown setting 'acept'; did you mean 'accept'?",
+                        ":4:10: accept: expected one of",
+                        ":5:22: cutover-when-steady"));
+  }
+
+  @Test
+  void passesFileToJob() throws IOException {
+    Files.writeString(
+        file(),
+        "{endpoints: a, to-endpoints: b, to-running: yes, lease-grace: 1m, copy-users: no, keep-way-back: on, cutover-command: '-x \"${A}\" @b'}");
+    MigrationOptions job = parse().builder().options();
+
+    assertThat(job.settings().leaseGrace()).hasMinutes(1);
+    assertThat(job.settings().keepsUsers()).isTrue();
+    assertThat(job.settings().keepRollback()).isTrue();
+    assertThat(job.settings().hooks().cutover()).contains("-x \"${A}\" @b");
+    assertThat(job.commandDirectory()).contains(folder);
+    assertThat(parse("--retire-command=true").builder().options().commandDirectory()).isEmpty();
   }
 
   @Test
@@ -103,9 +156,9 @@ final class MigrateOptionsTest {
                 ? "true"
                 : examples.getOrDefault(option.paramLabel(), "/example");
         Files.deleteIfExists(file());
-        Map<String, Object> ofOption = read("--" + name + "=" + value).toSettings();
+        Map<String, Object> ofOption = read("--" + name + "=" + value);
         Files.writeString(file(), name + ": " + value + "\n");
-        assertThat(read().toSettings()).containsOnlyKeys(name).isEqualTo(ofOption);
+        assertThat(read()).containsOnlyKeys(name).isEqualTo(ofOption);
       }
     }
   }

@@ -87,12 +87,12 @@ public record CutoverAction(Cluster cluster) implements Action {
     return ActionPlan.of(
             "First, both clusters are compared while clients keep writing. If that check fails, nothing changes.",
             "Then writes are stopped (fence: "
-                + Formats.words(options.fence())
+                + Formats.words(options.settings().fence())
                 + "), the last ones are replayed, and both clusters are verified to be identical. Writes usually pause for less than a second.",
-            options.hooks().cutover().isPresent()
+            options.settings().hooks().cutover().isPresent()
                 ? "The cutover command then switches clients to the destination."
                 : "No cutover command is set, so you must switch clients to the destination yourself.",
-            options.keepWayBack()
+            options.settings().keepRollback()
                 ? "Later writes are copied back, so a rollback loses nothing."
                 : "keep-rollback is not set, so once the destination accepts a write, the only way back is a merge.",
             "Afterwards, " + Migration.BACKUP_REMINDER + ".")

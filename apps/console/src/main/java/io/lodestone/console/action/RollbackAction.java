@@ -61,7 +61,7 @@ public record RollbackAction(Cluster cluster) implements Action {
             CutoverAction.progress(cluster).phase().equals(Optional.of(Phase.REVERSE_SYNC))
                 ? "The destination's writes are replayed here first, and both clusters are compared."
                 : "Writes to the destination have not been copied back. If there are any, the rollback is refused, and you must run the command with --merge.",
-            options.hooks().rollback().isPresent()
+            options.settings().hooks().rollback().isPresent()
                 ? "The rollback command then switches clients back."
                 : "No rollback command is set, so you must switch clients back yourself.")
         .withCommand(same)

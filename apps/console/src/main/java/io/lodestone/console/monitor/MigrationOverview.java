@@ -149,7 +149,7 @@ public record MigrationOverview(
         state.phase(),
         state.outcome(),
         report.phases(),
-        state.fenced() && !isUnfenced(source, state, options.fence()),
+        state.fenced() && !isUnfenced(source, state, options.settings().fence()),
         state.opened(),
         replay,
         report.rehearsedMillis(),

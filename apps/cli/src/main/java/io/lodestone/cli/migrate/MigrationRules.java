@@ -1,6 +1,7 @@
-package io.lodestone.relocation;
+package io.lodestone.cli.migrate;
 
 import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.MigrationSettings;
 import io.lodestone.settings.InvalidConfigException;
 import java.util.stream.Stream;
 
@@ -9,60 +10,55 @@ final class MigrationRules {
   private MigrationRules() {}
 
   /** Fails with a usage error that names the options. */
-  static void check(MigrationSpec spec) {
-    MigrationSpec.Method method = spec.method();
-    MigrationSpec.Destination destination = spec.destination();
-    boolean hasDataDir = destination.dataDir().isPresent();
-    boolean hasHosts = !spec.machines().hosts().isEmpty();
-    FenceKind fence = spec.cutover().fenceKind();
+  static void check(MigrateOptions options) {
+    MigrationSettings values = options.values;
+    boolean hasDataDir = options.dataDir.isPresent();
+    boolean hasHosts = !options.hosts.isEmpty();
+    FenceKind fence = options.values.fence();
     refuseIf(
-        Stream.of(
-                    hasDataDir,
-                    destination.storeDir().isPresent(),
-                    method.toRunning(),
-                    method.byMembers())
+        Stream.of(hasDataDir, options.storeDir.isPresent(), values.toRunning(), values.byMembers())
                 .filter(is -> is)
                 .count()
             != 1,
         "a migration needs one destination: --to-data-dir, --to-store-dir, --to-running or --by-members");
     refuseIf(
         fence == FenceKind.HOOK
-            && (spec.hooks().fence().isEmpty() || spec.hooks().unfence().isEmpty()),
+            && (values.hooks().fence().isEmpty() || values.hooks().unfence().isEmpty()),
         "--fence hook needs --fence-command and --unfence-command");
     refuseIf(
-        (method.byLog() || (hasHosts && !method.byMembers())) && (!hasDataDir || method.lateSeed()),
+        (values.byLog() || (hasHosts && !values.byMembers())) && (!hasDataDir || values.lateSeed()),
         "--by-log and --hosts need --to-data-dir, and cannot be used with --late-seed");
     refuseIf(
-        spec.changesMachines() && spec.machines().sourceHosts().isEmpty(),
-        (method.byMembers() ? "--by-members" : "--installation")
+        options.changesMachines() && options.sourceHosts.isEmpty(),
+        (values.byMembers() ? "--by-members" : "--installation")
             + " with --hosts needs the old members' machines in --source-hosts");
     refuseIf(
-        hasHosts && (spec.hooks().start().isPresent() || spec.hooks().stop().isPresent()),
+        hasHosts && (values.hooks().start().isPresent() || values.hooks().stop().isPresent()),
         "--hosts cannot be used with --start-command or --stop-command");
     refuseIf(
-        method.lateSeed() && (method.toRunning() || method.byMembers()),
+        values.lateSeed() && (values.toRunning() || values.byMembers()),
         "--late-seed needs --to-data-dir or --to-store-dir");
     refuseIf(
-        method.lateSeed() && fence == FenceKind.AUTH,
+        values.lateSeed() && fence == FenceKind.AUTH,
         "--late-seed copies users and roles, so it needs a fence that does not change them");
     refuseIf(
-        hasDataDir && destination.initialCluster().isEmpty(),
+        hasDataDir && options.initialCluster.isEmpty(),
         "--to-data-dir needs the new members: --to-initial-cluster m1=http://10.0.0.1:2380,m2=...");
-    requireOneForEachMember(spec);
+    requireOneForEachMember(options);
     refuseIf(
-        spec.cutover().proxies().isEmpty() != spec.cutover().proxyTokenFile().isEmpty(),
+        options.proxies.isEmpty() != options.proxyTokenFile.isEmpty(),
         "--proxies and --proxy-token-file must be used together");
   }
 
-  private static void requireOneForEachMember(MigrationSpec spec) {
-    int members = spec.destination().members().size();
-    int endpoints = spec.destination().access().endpoints().size();
-    int hosts = spec.machines().hosts().size();
+  private static void requireOneForEachMember(MigrateOptions options) {
+    int members = options.members().size();
+    int endpoints = options.destination.given().endpoints().size();
+    int hosts = options.hosts.size();
     refuseIf(
-        spec.method().byMembers() && members != endpoints,
+        options.values.byMembers() && members != endpoints,
         "--by-members needs the new members in --to-initial-cluster, and one endpoint for each in --to-endpoints, in the same order");
     refuseIf(
-        spec.changesMachines() && members != endpoints,
+        options.changesMachines() && members != endpoints,
         "--to-endpoints needs one endpoint for each member of --to-initial-cluster");
     refuseIf(
         hosts > 0 && hosts != members,

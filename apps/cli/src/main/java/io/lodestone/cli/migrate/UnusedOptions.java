@@ -1,4 +1,4 @@
-package io.lodestone.relocation;
+package io.lodestone.cli.migrate;
 
 import io.lodestone.migrate.FenceKind;
 import java.util.ArrayList;
@@ -14,13 +14,13 @@ final class UnusedOptions {
   private final Map<String, Object> settings;
   private final List<String> found = new ArrayList<>();
 
-  private UnusedOptions(MigrationSpec spec) {
-    this.settings = spec.toSettings();
+  private UnusedOptions(Map<String, Object> settings) {
+    this.settings = settings;
   }
 
-  /** One sentence for each such option. */
-  static List<String> of(MigrationSpec spec) {
-    return new UnusedOptions(spec).find(spec.cutover().fenceKind());
+  /** One sentence for each such option among those that were given. */
+  static List<String> of(Map<String, Object> given, FenceKind fence) {
+    return new UnusedOptions(given).find(fence);
   }
 
   private List<String> find(FenceKind fence) {
