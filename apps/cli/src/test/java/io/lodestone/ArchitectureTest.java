@@ -261,6 +261,7 @@ final class ArchitectureTest {
             "cli")
         .whereLayer("tls")
         .mayOnlyBeAccessedByLayers(
+            "auth",
             "peer",
             "ports",
             "proxy",
