@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts records to and from JSON objects, with Jackson's parser and generator but without a
- * mapper. It is for stored formats that short commands read: a mapper takes a quarter of such a
- * command's time to start. Thread-safe.
+ * mapper. It is for stored formats that short commands read: a mapper would load 820 more classes,
+ * and add 0.19 s of processor time to a backup or restore of about a second. Thread-safe.
  *
  * <p>A component is a {@code String}, {@code boolean}, {@code int}, {@code long}, {@code double},
  * enum, record or text type, or a {@code List} or {@code Optional} of one. An empty {@code

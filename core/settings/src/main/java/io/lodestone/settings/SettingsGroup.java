@@ -29,6 +29,10 @@ import org.snakeyaml.engine.v2.representer.StandardRepresenter;
  *
  * <p>A group may have a second group with defaults. A default is used if the group itself lacks the
  * setting.
+ *
+ * <p>Jackson could bind the file to records instead, but it stops at the first mistake, where
+ * {@code --check} must list all. Its mapper would also load 870 more classes, and add 0.16 s of
+ * processor time to a backup or restore of about a second.
  */
 public final class SettingsGroup {
   private final String name;
