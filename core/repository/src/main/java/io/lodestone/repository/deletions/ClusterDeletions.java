@@ -2,6 +2,7 @@ package io.lodestone.repository.deletions;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
+import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.deletions.Timeline.Kind;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,6 +50,11 @@ final class ClusterDeletions {
   Optional<Start> startOf(MassDeletion mass) throws IOException {
     List<Burst> own = bursts.stream().filter(burst -> burst.group.equals(mass.group())).toList();
     return own.isEmpty() ? Optional.empty() : Optional.of(startOf(mass, own.get(own.size() - 1)));
+  }
+
+  /** Whether the window has so much time before any of its deletions. */
+  boolean hasLeadUpToAny(Duration margin) {
+    return bursts.stream().anyMatch(burst -> window.writer.hasLeadUpTo(burst, margin));
   }
 
   /** Returns the last mass deletions, the oldest first. Those that overlap are one. */
@@ -153,13 +159,14 @@ final class ClusterDeletions {
     window
         .log
         .contents()
-        .rows(
+        .at(first - 1)
+        .sorted(
             KeyRange.prefix(kept),
-            first - 1,
+            row -> KeyValue.newBuilder().setKey(row.getKey()).setLease(row.getLease()).build(),
             row -> {
-              List<KeyGroup> groups = STORAGE.groups(row.key());
+              List<KeyGroup> groups = STORAGE.groups(row.getKey());
               grow(sizes, groups.isEmpty() ? List.of(KeyGroup.ALL) : groups, 1);
-              if (row.keyValue().getLease() != 0) {
+              if (row.getLease() != 0) {
                 groups.stream().filter(sizes::containsKey).forEach(withLeases::add);
               }
             });

@@ -173,7 +173,11 @@ public final class DeletionHistory {
   /** Replaces reports by a window's mass deletions. Returns the last, if the window has enough. */
   private Optional<Start> add(DeletionWindow window, boolean isWhole, DeletionRule rule)
       throws IOException {
-    List<Start> starts = new ClusterDeletions(window).last(MOST_LISTED, rule);
+    ClusterDeletions deletions = new ClusterDeletions(window);
+    if (!isWhole && !deletions.hasLeadUpToAny(SAME_ACCIDENT)) {
+      return Optional.empty(); // Judging them would read all keys for nothing.
+    }
+    List<Start> starts = deletions.last(MOST_LISTED, rule);
     Optional<Start> last = starts.stream().reduce((earlier, later) -> later);
     if (!isWhole
         && last.filter(one -> window.writer.hasLeadUpTo(one.widest(), SAME_ACCIDENT)).isEmpty()) {
