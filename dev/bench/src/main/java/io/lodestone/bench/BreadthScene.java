@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -92,6 +93,8 @@ final class BreadthScene {
     try (Meter.Running agent = meter.start(meter.configured("backup run --flush-interval 30ms"))) {
       data.change(1, CHANGES_PER_SECOND);
       agent.until("backup run: its start", () -> isStored(base + 1));
+      // After an idle second, the log shows that the agent has caught up since the base.
+      TimeUnit.SECONDS.sleep(2);
       Stopwatch writing = Stopwatch.createStarted();
       agent.during(
           "backup run: the log",
