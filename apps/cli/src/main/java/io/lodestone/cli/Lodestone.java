@@ -73,7 +73,7 @@ public final class Lodestone implements Program {
 
   /** Commands that talk to a cluster, and whose users wait for their end. */
   private static final List<String> SHORT_LIVED_CLIENTS =
-      List.of(CtlCommand.NAME, "backup snapshot", "inspect", "restore", "status");
+      List.of(CtlCommand.NAME, "backup snapshot", "inspect", "migrate verify", "restore", "status");
 
   private final Shutdown shutdown;
   private final SettingsLocation location;
