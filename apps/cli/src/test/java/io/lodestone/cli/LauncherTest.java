@@ -52,7 +52,7 @@ final class LauncherTest {
     assertThat(flags("", "backup", "run")).doesNotContain("MaxInline");
     assertThat(flags("", "backup", "run", "--until-caught-up")).contains("MaxInlineLevel=6");
     assertThat(flags("", "restore", "keys")).contains("MinHeapFreeRatio=15", "MaxInlineLevel=6");
-    assertThat(flags("", "inspect", "keys")).contains(maxHeap(112)).doesNotContain("MaxInline");
+    assertThat(flags("", "reclaim", "--yes")).contains(maxHeap(112)).doesNotContain("MaxInline");
   }
 
   @Test
