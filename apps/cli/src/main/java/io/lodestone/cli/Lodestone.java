@@ -103,6 +103,7 @@ public final class Lodestone implements Program {
     // digits.
     Locale.setDefault(Locale.ROOT);
     DnsCacheSettings.keepShortly();
+    HeapGrowthLimiter.startIfWanted();
     System.getProperties().putIfAbsent(HttpProxy.DISABLED_TUNNEL_LOGINS, "");
     System.getProperties().putIfAbsent(AwsHttpClients.PROPERTY, AwsHttpClients.NAME);
     Pacing.chooseFor(RemoteCommand.jobOf(arguments));
