@@ -38,11 +38,11 @@ final class KnownFaultsTest {
         "the newest state is revision",
         code()
             .replace(
-                REPOSITORY.resolve("Successions.java"),
+                REPOSITORY.resolve("lineage/Successions.java"),
                 "if (from.isEmpty()) {",
                 "if (from.isEmpty() || from.isPresent()) {")
             .replace(
-                REPOSITORY.resolve("Successions.java"),
+                REPOSITORY.resolve("lineage/Successions.java"),
                 "if (!unrecorded.isEmpty()",
                 "if (unrecorded.size() < 0")
             .replace(
@@ -102,7 +102,7 @@ final class KnownFaultsTest {
                 "before(one.lineage()).forEach(earlier -> clusters.add(earlier.lineage().clusterId()));",
                 "")
             .replace(
-                REPOSITORY.resolve("Successions.java"),
+                REPOSITORY.resolve("lineage/Successions.java"),
                 "history(current).before(current)",
                 "history(current).upTo(current.clusterId()).orElseThrow().before(current)"));
   }
@@ -211,7 +211,7 @@ final class KnownFaultsTest {
         "the repository records a later recovery",
         code()
             .replace(
-                REPOSITORY.resolve("Successions.java"),
+                REPOSITORY.resolve("lineage/Successions.java"),
                 "history.mayHaveTakenPlace(one)",
                 "(one.cause().isCertain() || history.isInEffect(one))"));
   }
