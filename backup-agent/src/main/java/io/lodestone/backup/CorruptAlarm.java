@@ -2,8 +2,6 @@ package io.lodestone.backup;
 
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.etcdserverpb.AlarmRequest;
-import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusRequest;
@@ -27,7 +25,9 @@ public final class CorruptAlarm {
     if (prefix.isEmpty() || connection.isKine()) {
       return () -> isInStatus(connection);
     }
-    return Suppliers.memoizeWithExpiration(() -> isListed(connection), LIST_EVERY)::get;
+    return Suppliers.memoizeWithExpiration(
+            () -> !connection.alarms(AlarmType.CORRUPT).isEmpty(), LIST_EVERY)
+        ::get;
   }
 
   /** Whether the member that answers first reports the alarm. */
@@ -37,11 +37,5 @@ public final class CorruptAlarm {
         .getErrorsList()
         .stream()
         .anyMatch(error -> error.contains(AlarmType.CORRUPT.name()));
-  }
-
-  private static boolean isListed(EtcdConnection connection) {
-    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
-    return connection.read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
-        .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
   }
 }

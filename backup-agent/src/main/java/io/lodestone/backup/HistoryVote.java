@@ -3,7 +3,9 @@ package io.lodestone.backup;
 import com.google.common.collect.Sets;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.repository.divergence.MemberFindings;
 import java.util.HashSet;
 import java.util.Set;
@@ -34,11 +36,11 @@ record HistoryVote(
   /** Asks the voters that are not excluded, each through a connection to it alone. */
   static HistoryVote take(EtcdConnection cluster, MemberFindings known, LogEnd end)
       throws InterruptedException {
-    MemberSurvey survey = MemberSurvey.includingSharedAddresses(cluster);
+    ClusterSurvey survey = Voters.surveyMajority(cluster);
     Set<Long> continuing = new HashSet<>();
     Set<Long> contradicting = new HashSet<>();
     Set<Long> unsure = new HashSet<>();
-    for (MemberSurvey.Voter voter : survey.reachable()) {
+    for (MemberStatus voter : survey.reachable()) {
       if (known.excludes(voter.id())) {
         continue;
       }
@@ -53,7 +55,7 @@ record HistoryVote(
       }
     }
     return new HistoryVote(
-        survey.ids(), Set.copyOf(continuing), Set.copyOf(contradicting), Set.copyOf(unsure));
+        survey.voterIds(), Set.copyOf(continuing), Set.copyOf(contradicting), Set.copyOf(unsure));
   }
 
   /**

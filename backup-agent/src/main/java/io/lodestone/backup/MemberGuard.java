@@ -3,8 +3,11 @@ package io.lodestone.backup;
 import com.google.common.util.concurrent.Futures;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.compare.ScanPace;
 import io.lodestone.concurrent.PeriodicTasks;
@@ -214,12 +217,12 @@ final class MemberGuard implements AutoCloseable {
     boolean hasLeader = false;
     try {
       Lineage compared = lineage;
-      MemberSurvey survey = surveyPeers().orElseGet(() -> MemberSurvey.of(cluster));
-      singleVoter = survey.ids().size() < 2;
+      ClusterSurvey survey = surveyPeers().orElseGet(() -> Voters.survey(cluster));
+      singleVoter = survey.voterIds().size() < 2;
       hasLeader = !survey.withLeader().isEmpty();
       long baseSeq = new MemberChecks(repository.log(compared)).newestBaseSeq();
-      boolean putOff = scan.isEmpty() && enabled && !survey.isHashable(policy.get());
-      scanTimeLimit = survey.scanTimeLimit(policy.get());
+      boolean putOff = scan.isEmpty() && enabled && !policy.get().allowsHashing(survey);
+      scanTimeLimit = policy.get().scanTimeLimit(survey);
       if (!putOff) {
         warnOfUnreachable(survey);
         scanTimeLimit.ifPresent(scans::begin);
@@ -239,7 +242,7 @@ final class MemberGuard implements AutoCloseable {
         }
         scanDue = putOff || !compared.equals(lineage);
       }
-      survey.requireStatusAccess(cluster);
+      Voters.requireStatusAccess(survey);
       if (survey.reachable().isEmpty()) {
         scans.clear(); // A single member or a replica has nothing to be compared with.
       }
@@ -278,9 +281,9 @@ final class MemberGuard implements AutoCloseable {
     }
   }
 
-  private static void warnOfUnreachable(MemberSurvey survey) {
+  private static void warnOfUnreachable(ClusterSurvey survey) {
     List<String> missing =
-        survey.ids().stream().filter(id -> !survey.reaches(id)).map(Long::toHexString).toList();
+        survey.unreachable().stream().map(Member::getID).map(Long::toHexString).toList();
     if (!survey.reachable().isEmpty() && !missing.isEmpty()) {
       LOG.atWarn()
           .addKeyValue("members", missing)
@@ -406,7 +409,7 @@ final class MemberGuard implements AutoCloseable {
   }
 
   /** Empty unless an excluded member runs alone, and some of its former peers answer. */
-  private Optional<MemberSurvey> surveyPeers() throws IOException {
+  private Optional<ClusterSurvey> surveyPeers() throws IOException {
     return findings.excluded().isEmpty()
         ? Optional.empty()
         : findSplit()
@@ -427,7 +430,7 @@ final class MemberGuard implements AutoCloseable {
     }
   }
 
-  private void exclude(MemberSurvey.Voter emptied) throws IOException {
+  private void exclude(MemberStatus emptied) throws IOException {
     LOG.atWarn()
         .addKeyValue("member", emptied.endpoint())
         .addKeyValue("hint", "stop that member, and let it rejoin the cluster")
@@ -436,7 +439,7 @@ final class MemberGuard implements AutoCloseable {
       update(
           known -> {
             List<DivergedMember> all = new ArrayList<>(known.excluded());
-            all.add(emptied.asDiverged());
+            all.add(Voters.asDiverged(emptied));
             return known.excludes(emptied.id()) ? known : known.excluding(all);
           });
     }
@@ -454,15 +457,15 @@ final class MemberGuard implements AutoCloseable {
     Set<Long> avoided = new HashSet<>(suspects);
     suspects = Set.of();
     avoided.addAll(known.excludedIds());
-    Optional<MemberSurvey> peers = surveyPeers();
+    Optional<ClusterSurvey> peers = surveyPeers();
     readsPeers = peers.isPresent();
     if (avoided.isEmpty()) {
       return cluster;
     }
     List<Endpoint> others =
-        peers.orElseGet(() -> MemberSurvey.includingSharedAddresses(cluster)).reachable().stream()
+        peers.orElseGet(() -> Voters.surveyMajority(cluster)).reachable().stream()
             .filter(one -> !avoided.contains(one.id()))
-            .map(MemberSurvey.Voter::endpoint)
+            .map(MemberStatus::endpoint)
             .distinct()
             .toList();
     if (others.isEmpty() && known.excluded().isEmpty()) {

@@ -1,6 +1,8 @@
 package io.lodestone.backup;
 
 import io.lodestone.api.FailureText;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.PeriodicTasks;
@@ -74,7 +76,7 @@ final class MemberHealthRecorder implements AutoCloseable {
   void poll() {
     try {
       if (!cluster.isKine()) {
-        recordIfChanged(written.get(), MemberSurvey.of(cluster));
+        recordIfChanged(written.get(), Voters.survey(cluster));
       }
       failing = false;
     } catch (UnavailableException e) {
@@ -90,7 +92,7 @@ final class MemberHealthRecorder implements AutoCloseable {
     }
   }
 
-  private void recordIfChanged(Lineage lineage, MemberSurvey survey) throws IOException {
+  private void recordIfChanged(Lineage lineage, ClusterSurvey survey) throws IOException {
     LineageNotes notes = new RepositorySource(repository, lineage).notes();
     MemberHealth last = recorded.get(lineage);
     if (last == null) {
@@ -98,7 +100,7 @@ final class MemberHealthRecorder implements AutoCloseable {
     }
     countSilence(survey);
     List<MemberHealth.Entry> troubled = new ArrayList<>();
-    for (long id : new TreeSet<>(survey.ids())) {
+    for (long id : new TreeSet<>(survey.voterIds())) {
       judge(id, survey, last).ifPresent(troubled::add);
     }
     MemberHealth now = new MemberHealth(troubled);
@@ -110,10 +112,10 @@ final class MemberHealthRecorder implements AutoCloseable {
   }
 
   /** An agent that reaches no majority directly may not be meant to, as behind a load balancer. */
-  private void countSilence(MemberSurvey survey) {
-    silent.keySet().removeIf(id -> survey.reaches(id) || !survey.ids().contains(id));
-    if (2 * survey.reachable().size() > survey.ids().size()) {
-      for (long id : survey.ids()) {
+  private void countSilence(ClusterSurvey survey) {
+    silent.keySet().removeIf(id -> survey.reaches(id) || !survey.voterIds().contains(id));
+    if (survey.reachesMajority()) {
+      for (long id : survey.voterIds()) {
         if (!survey.reaches(id)) {
           Silence before = silent.getOrDefault(id, new Silence(clock.instant(), 0));
           silent.put(id, new Silence(before.since(), before.polls() + 1));
@@ -122,8 +124,9 @@ final class MemberHealthRecorder implements AutoCloseable {
     }
   }
 
-  private Optional<MemberHealth.Entry> judge(long id, MemberSurvey survey, MemberHealth last) {
-    if (survey.isNamedByCorruptAlarm(id)) {
+  private Optional<MemberHealth.Entry> judge(long id, ClusterSurvey survey, MemberHealth last) {
+    if (survey.alarms().stream()
+        .anyMatch(one -> one.getMemberID() == id && one.getAlarm() == AlarmType.CORRUPT)) {
       return find(last, id, Trouble.CORRUPT)
           .or(() -> Optional.of(entry(id, Trouble.CORRUPT, clock.instant())));
     }

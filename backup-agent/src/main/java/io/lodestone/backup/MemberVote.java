@@ -1,9 +1,10 @@
 package io.lodestone.backup;
 
 import com.google.common.collect.Maps;
-import io.lodestone.backup.MemberSurvey.Voter;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.compare.DatabaseHashes;
 import io.lodestone.compare.MemberComparison;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.NullMarked;
  * @param differing the other members that were compared
  */
 @NullMarked
-record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing, long revision) {
+record MemberVote(
+    Set<Long> voters, List<MemberStatus> agreeing, List<MemberStatus> differing, long revision) {
   /** Compares members, each through a connection of its own; empty if it has no result. */
   private interface Method {
     Optional<MemberScan.Outcome> compare(List<EtcdConnection> members)
@@ -45,19 +47,19 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
    */
   static MemberVote take(
       EtcdConnection cluster,
-      MemberSurvey survey,
+      ClusterSurvey survey,
       SourceHashPolicy policy,
       MemberFindings known,
       Optional<ScanPace> scan)
       throws IOException, InterruptedException {
-    boolean hashable = survey.isHashable(policy);
+    boolean hashable = policy.allowsHashing(survey);
     boolean allowed = policy.interval().isPresent() && (hashable || scan.isPresent());
     Method method =
         hashable
             ? MemberVote::compareHashes
             : all -> Optional.of(MemberScan.compare(all, scan.orElseThrow()));
-    List<Voter> members = allowed ? survey.withLeader() : List.of();
-    MemberVote vote = compare(cluster, method, survey.ids(), members);
+    List<MemberStatus> members = allowed ? survey.withLeader() : List.of();
+    MemberVote vote = compare(cluster, method, survey.voterIds(), members);
     if (vote.differing.stream().allMatch(one -> known.excludes(one.id()))) {
       return vote;
     }
@@ -65,25 +67,25 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
     return compare(
         cluster,
         method,
-        survey.ids(),
+        survey.voterIds(),
         members.stream().filter(one -> vote.hasMajority() || !known.excludes(one.id())).toList());
   }
 
   /** Empty unless the hashes of their databases prove all members equal that have a leader. */
-  static Optional<MemberVote> ofEqualDatabases(EtcdConnection cluster, MemberSurvey survey)
+  static Optional<MemberVote> ofEqualDatabases(EtcdConnection cluster, ClusterSurvey survey)
       throws IOException, InterruptedException {
-    List<Endpoint> all = survey.withLeader().stream().map(Voter::endpoint).toList();
+    List<Endpoint> all = survey.withLeader().stream().map(MemberStatus::endpoint).toList();
     Method method =
         members ->
             DatabaseHashes.agreedRevision(members).stream()
                 .mapToObj(revision -> new MemberScan.Outcome(all, revision))
                 .findAny();
-    return Optional.of(compare(cluster, method, survey.ids(), survey.withLeader()))
+    return Optional.of(compare(cluster, method, survey.voterIds(), survey.withLeader()))
         .filter(vote -> !vote.agreeing.isEmpty());
   }
 
   private static MemberVote compare(
-      EtcdConnection cluster, Method method, Set<Long> voters, List<Voter> members)
+      EtcdConnection cluster, Method method, Set<Long> voters, List<MemberStatus> members)
       throws IOException, InterruptedException {
     MemberVote none = new MemberVote(voters, List.of(), List.of(), 0);
     if (members.size() < 2) {
@@ -98,7 +100,8 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
     }
   }
 
-  private static MemberVote of(Set<Long> voters, List<Voter> members, MemberScan.Outcome outcome) {
+  private static MemberVote of(
+      Set<Long> voters, List<MemberStatus> members, MemberScan.Outcome outcome) {
     return new MemberVote(
         voters,
         members.stream().filter(one -> outcome.agreeing().contains(one.endpoint())).toList(),
@@ -149,7 +152,10 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
    */
   MemberFindings applyTo(MemberFindings known, long baseSeq, Instant now) {
     List<DivergedMember> newlyOdd =
-        differing.stream().filter(one -> !known.excludes(one.id())).map(Voter::asDiverged).toList();
+        differing.stream()
+            .filter(one -> !known.excludes(one.id()))
+            .map(Voters::asDiverged)
+            .toList();
     MemberFindings next =
         known.excluding(known.excluded().stream().filter(this::staysExcluded).toList());
     if (!hasMajority()) {
@@ -157,7 +163,7 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
         return isDisputeOver(known) ? next.withMajority() : next;
       }
       return next.diverged(
-          Stream.concat(agreeing.stream(), differing.stream()).map(Voter::asDiverged).toList(),
+          Stream.concat(agreeing.stream(), differing.stream()).map(Voters::asDiverged).toList(),
           Stage.NO_MAJORITY,
           now);
     }
@@ -176,7 +182,7 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
   private boolean staysExcluded(DivergedMember member) {
     boolean healed =
         hasMajority()
-            && agreeing.stream().anyMatch(one -> one.asDiverged().id().equals(member.id()));
+            && agreeing.stream().anyMatch(one -> Voters.asDiverged(one).id().equals(member.id()));
     return isVoter(member) && voters.size() > 1 && !healed;
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.backup;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.notes.LineageNotes;
 import io.lodestone.repository.notes.OptionalWrites;
@@ -38,7 +39,7 @@ record OneShotComparison(LineageNotes notes, boolean firstBackup, Clock clock) {
     MemberVote run() throws IOException, InterruptedException;
   }
 
-  MemberVote vote(EtcdConnection cluster, MemberSurvey survey, Scan scan)
+  MemberVote vote(EtcdConnection cluster, ClusterSurvey survey, Scan scan)
       throws IOException, InterruptedException {
     Instant now = clock.instant();
     boolean inWeek = !firstBackup && isInWeek(now);
@@ -59,7 +60,7 @@ record OneShotComparison(LineageNotes notes, boolean firstBackup, Clock clock) {
   }
 
   /** A user or a proxy that is refused the hash may still be able to scan. */
-  private static Optional<MemberVote> compareHashes(EtcdConnection cluster, MemberSurvey survey)
+  private static Optional<MemberVote> compareHashes(EtcdConnection cluster, ClusterSurvey survey)
       throws IOException, InterruptedException {
     try {
       Optional<MemberVote> vote = MemberVote.ofEqualDatabases(cluster, survey);

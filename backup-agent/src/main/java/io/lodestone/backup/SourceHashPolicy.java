@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import io.lodestone.client.ClusterSurvey;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -26,5 +27,27 @@ public record SourceHashPolicy(Optional<Duration> interval, long maxBytes) {
   /** The same policy with another limit for a member's database. */
   public SourceHashPolicy upTo(long newMaxBytes) {
     return new SourceHashPolicy(interval, newMaxBytes);
+  }
+
+  /** Whether all reachable voters are small enough for HashKV. */
+  boolean allowsHashing(ClusterSurvey survey) {
+    return largestBytes(survey) <= maxBytes;
+  }
+
+  /**
+   * How long a scan may take, with its retries: 15 minutes, and 2 s for each MiB. Empty if the
+   * members need no scan, or too few of them have a leader.
+   */
+  Optional<Duration> scanTimeLimit(ClusterSurvey survey) {
+    return interval.isEmpty() || allowsHashing(survey) || survey.withLeader().size() < 2
+        ? Optional.empty()
+        : Optional.of(Duration.ofMinutes(15).plusSeconds(2 * (largestBytes(survey) >> 20)));
+  }
+
+  private static long largestBytes(ClusterSurvey survey) {
+    return survey.reachable().stream()
+        .mapToLong(one -> one.status().getDbSizeInUse())
+        .max()
+        .orElse(0);
   }
 }

@@ -53,11 +53,11 @@ final class SecuredMemberScanTest {
             .hasMessageContaining("permission denied");
         assertThatThrownBy(backup(app, repository)::run).hasMessageContaining("permission denied");
         if (EtcdRelease.of("3.5").minor().equals("3.5")) {
-          assertThatThrownBy(() -> MemberSurvey.of(app).requireStatusAccess(app))
+          assertThatThrownBy(() -> Voters.requireStatusAccess(Voters.survey(app)))
               .hasMessageContaining("permission denied");
         } else {
           // Newer releases report their status to every user.
-          MemberSurvey.of(app).requireStatusAccess(app);
+          Voters.requireStatusAccess(Voters.survey(app));
         }
       }
     }

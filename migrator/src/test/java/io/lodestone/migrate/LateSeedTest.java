@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.migrate.MigrationOptions.Hooks;
 import io.lodestone.migrate.directory.MigrationDirectory;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
@@ -140,7 +139,7 @@ final class LateSeedTest {
         move.startDestination(); // as soon as its data are there, whoever made them is killed
         waiting.kill();
       }
-      assertThat(AlarmFence.alarms(move.old)).as("the fence").isNotEmpty();
+      assertThat(move.old.alarms()).as("the fence").isNotEmpty();
       HaltingMigration.runUntil(move, folder, Phase.ALIGN);
       HaltingMigration.runUntil(move, folder, Phase.CUTOVER);
       move.migration(false).run();

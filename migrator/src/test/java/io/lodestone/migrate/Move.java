@@ -18,7 +18,6 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.directory.MigrationDirectory;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -407,7 +406,7 @@ public final class Move implements AutoCloseable {
   void assertSourceTakesWrites() {
     long before = old.revision();
     assertThat(put(old, "after", "abort")).isGreaterThan(before);
-    assertThat(AlarmFence.alarms(old)).isEmpty();
+    assertThat(old.alarms()).isEmpty();
   }
 
   /**

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.revisions.RevisionSink;
@@ -46,7 +45,7 @@ final class OldTokenTest {
       CompletableFuture<Void> run = follow(move);
       IntStream.range(0, ENTRIES_WITHOUT_REVISION)
           .parallel()
-          .forEach(entry -> assertThat(AlarmFence.alarms(move.old)).isEmpty());
+          .forEach(entry -> assertThat(move.old.alarms()).isEmpty());
       OldToken token = logIn(move.source);
 
       move.migration(false).requestCutover();
@@ -94,7 +93,7 @@ final class OldTokenTest {
       enableAuthentication(source);
       enableAuthentication(move.destination());
       for (int entry = 0; entry < 500; entry++) {
-        assertThat(AlarmFence.alarms(move.old)).isEmpty();
+        assertThat(move.old.alarms()).isEmpty();
       }
       OldToken token = logIn(source);
       assertThat(move.migration(false).plan()).noneMatch(check -> check.name().equals("tokens"));

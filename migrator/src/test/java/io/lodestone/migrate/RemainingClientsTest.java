@@ -244,8 +244,8 @@ final class RemainingClientsTest {
 
       run = move.start(move.migration(false));
 
-      await().atMost(Move.TIMEOUT).until(() -> AlarmFence.alarms(move.fresh()).isEmpty());
-      assertThat(AlarmFence.alarms(move.old)).hasSize(1);
+      await().atMost(Move.TIMEOUT).until(() -> move.fresh().alarms().isEmpty());
+      assertThat(move.old.alarms()).hasSize(1);
       long last = Move.put(move.fresh(), "a", "3");
       move.migration(false).rollback();
       run.join();

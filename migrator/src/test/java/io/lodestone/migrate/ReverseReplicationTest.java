@@ -82,7 +82,7 @@ final class ReverseReplicationTest {
       long last = move.fresh().revision();
       assertThat(Move.get(move.old, "a")).isEqualTo("2");
       assertThat(Move.put(move.old, "a", "3")).isGreaterThan(last);
-      assertThat(AlarmFence.alarms(move.old)).isEmpty();
+      assertThat(move.old.alarms()).isEmpty();
       assertThatThrownBy(() -> Move.put(move.fresh(), "a", "4")).isInstanceOf(StoreException.class);
       assertThat(move.report().state().outcome())
           .isEqualTo(Optional.of(MigrationOutcome.ROLLED_BACK));

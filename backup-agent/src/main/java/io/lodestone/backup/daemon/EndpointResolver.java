@@ -4,14 +4,13 @@ import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.api.etcdserverpb.MemberListRequest;
-import io.lodestone.api.etcdserverpb.MemberListResponse;
 import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.client.AdvertisedUrls;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberListing;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.notes.ConfiguredCluster;
 import io.lodestone.repository.notes.MemberList;
@@ -34,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -52,22 +50,6 @@ final class EndpointResolver {
   private static final Duration RECHECK = Duration.ofMinutes(1);
   private static final Duration RECHECK_WHILE_DOWN = Duration.ofSeconds(10);
   private static final int RECORDED_LISTS = 16;
-  private static final Pattern LOCAL =
-      Pattern.compile("localhost|127\\..*|0\\.0\\.0\\.0|\\[::1?\\]");
-
-  /** The member list as one endpoint reports it. */
-  private record Answer(
-      Endpoint endpoint, ClusterId clusterId, String memberId, List<MemberList.Entry> members) {
-    boolean lists(String id) {
-      return members.stream().anyMatch(member -> member.id().equals(id));
-    }
-
-    /** A founder that restarts empty has the old cluster id, but lists only itself. */
-    boolean agreesWith(Answer other) {
-      return clusterId.equals(other.clusterId)
-          && (members.equals(other.members) || (lists(other.memberId) && other.lists(memberId)));
-    }
-  }
 
   private record Known(ClusterId clusterId, List<MemberList.Entry> members) {}
 
@@ -121,13 +103,16 @@ final class EndpointResolver {
   /** Asks every configured endpoint. Changes nothing if no member can be found. */
   @CanIgnoreReturnValue
   ClientOptions resolve(Repository repository) {
-    List<Answer> answers = configured.stream().flatMap(endpoint -> ask(endpoint).stream()).toList();
-    List<Answer> majority = majority(answers);
+    List<MemberListing> answers =
+        configured.stream()
+            .flatMap(endpoint -> MemberListing.at(endpoint, plan.source()).stream())
+            .toList();
+    List<MemberListing> majority = majority(answers);
     majority.stream().findFirst().ifPresent(this::remember);
     outvoted =
         answers.stream()
             .filter(one -> !majority.isEmpty() && !majority.contains(one))
-            .map(Answer::endpoint)
+            .map(MemberListing::endpoint)
             .toList();
     if (majority.size() == configured.size() || (majority.isEmpty() && !answers.isEmpty())) {
       use(configured); // Without a majority, the connection itself refuses to mix clusters.
@@ -142,7 +127,7 @@ final class EndpointResolver {
     return source();
   }
 
-  private static List<Answer> majority(List<Answer> answers) {
+  private static List<MemberListing> majority(List<MemberListing> answers) {
     return answers.stream()
         .map(one -> answers.stream().filter(one::agreesWith).toList())
         .filter(group -> 2 * countMembers(group) > countMembers(answers))
@@ -151,29 +136,32 @@ final class EndpointResolver {
   }
 
   /** A member that also answers at a shared endpoint has one vote. */
-  private static long countMembers(List<Answer> answers) {
+  private static long countMembers(List<MemberListing> answers) {
     return answers.stream()
         .map(one -> Map.entry(one.clusterId(), one.memberId()))
         .distinct()
         .count();
   }
 
-  private List<Endpoint> follow(Answer present, List<Answer> answering, List<Known> history) {
+  private List<Endpoint> follow(
+      MemberListing present, List<MemberListing> answering, List<Known> history) {
     remember(present);
-    Set<Endpoint> chosen = new LinkedHashSet<>(Lists.transform(answering, Answer::endpoint));
+    Set<Endpoint> chosen = new LinkedHashSet<>(Lists.transform(answering, MemberListing::endpoint));
+    List<MemberList.Entry> members = entries(present.members());
+    List<String> ids = Lists.transform(members, MemberList.Entry::id);
     boolean replaced =
         listsFormerMember(present, answering)
             || history.stream()
                 .filter(known -> known.clusterId().equals(present.clusterId()))
                 .flatMap(known -> known.members().stream())
-                .anyMatch(member -> !member.learner() && !present.lists(member.id()));
+                .anyMatch(member -> !member.learner() && !ids.contains(member.id()));
     List<Endpoint> silent = new ArrayList<>();
-    for (MemberList.Entry member : replaced ? present.members() : List.<MemberList.Entry>of()) {
-      if (answering.stream().noneMatch(one -> one.memberId().equals(member.id()))) {
-        Optional<Answer> answer =
+    for (MemberList.Entry member : replaced ? members : List.<MemberList.Entry>of()) {
+      if (answering.stream().noneMatch(one -> isFrom(one, member))) {
+        Optional<MemberListing> answer =
             advertised(member)
-                .flatMap(url -> ask(url).stream())
-                .filter(one -> one.memberId().equals(member.id()) || !present.agreesWith(one))
+                .flatMap(url -> MemberListing.at(url, plan.source()).stream())
+                .filter(one -> isFrom(one, member) || !present.agreesWith(one))
                 .findFirst();
         answer.filter(present::agreesWith).ifPresent(one -> chosen.add(one.endpoint()));
         if (answer.isEmpty()) {
@@ -191,27 +179,25 @@ final class EndpointResolver {
    * A recovered cluster has a new id, so no history shows the members that it has lost. Settings
    * that name the members directly show them: as silent endpoints that nobody advertises.
    */
-  private boolean listsFormerMember(Answer present, List<Answer> answering) {
-    List<Endpoint> urls = present.members().stream().flatMap(this::advertised).toList();
-    List<Endpoint> alive = Lists.transform(answering, Answer::endpoint);
-    boolean allLocal = configured.stream().allMatch(EndpointResolver::isLocal);
-    Predicate<Endpoint> ofMember = url -> urls.contains(url) || (!allLocal && isLocal(url));
+  private boolean listsFormerMember(MemberListing present, List<MemberListing> answering) {
+    List<Endpoint> urls = entries(present.members()).stream().flatMap(this::advertised).toList();
+    List<Endpoint> alive = Lists.transform(answering, MemberListing::endpoint);
+    boolean allLocal = configured.stream().allMatch(Endpoint::isLocal);
+    Predicate<Endpoint> ofMember = url -> urls.contains(url) || (!allLocal && url.isLocal());
     return alive.stream().anyMatch(ofMember)
         && configured.stream().anyMatch(url -> !alive.contains(url) && !ofMember.test(url));
   }
 
   /** The address of a former member may belong to another cluster by now. */
-  private Optional<Answer> askKnown(List<Known> history) {
+  private Optional<MemberListing> askKnown(List<Known> history) {
     Set<Endpoint> asked = new HashSet<>(configured);
     for (Known known : history) {
-      List<Answer> answers = new ArrayList<>();
+      List<MemberListing> answers = new ArrayList<>();
       for (MemberList.Entry member : known.members()) {
         advertised(member)
             .filter(asked::add)
-            .flatMap(url -> ask(url).stream())
-            .filter(
-                one ->
-                    one.clusterId().equals(known.clusterId()) && one.memberId().equals(member.id()))
+            .flatMap(url -> MemberListing.at(url, plan.source()).stream())
+            .filter(one -> one.clusterId().equals(known.clusterId()) && isFrom(one, member))
             .forEach(answers::add);
       }
       if (!answers.isEmpty()) {
@@ -221,39 +207,14 @@ final class EndpointResolver {
     return Optional.empty();
   }
 
-  /** Keeps to the configured scheme, so that a password meant for TLS is never sent without it. */
   private Stream<Endpoint> advertised(MemberList.Entry member) {
-    String scheme = configured.stream().anyMatch(Endpoint::tls) ? "https://" : "http://";
-    boolean allLocal = configured.stream().allMatch(EndpointResolver::isLocal);
-    return member.clientUrls().stream()
-        .filter(url -> !member.learner() && url.startsWith(scheme))
-        .map(Endpoint::parse)
-        .filter(url -> allLocal || !isLocal(url));
+    boolean allLocal = configured.stream().allMatch(Endpoint::isLocal);
+    return AdvertisedUrls.usableWith(plan.source(), member.clientUrls()).stream()
+        .filter(url -> !member.learner() && (allLocal || !url.isLocal()));
   }
 
-  private static boolean isLocal(Endpoint endpoint) {
-    return LOCAL.matcher(endpoint.host()).matches();
-  }
-
-  private Optional<Answer> ask(Endpoint endpoint) {
-    try (EtcdConnection member =
-        EtcdConnection.open(plan.source().withEndpoints(List.of(endpoint)))) {
-      MemberListResponse list =
-          member.ask(
-              endpoint, ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
-      return Optional.of(
-          new Answer(
-              endpoint,
-              ClusterId.of(list.getHeader()),
-              Long.toHexString(list.getHeader().getMemberId()),
-              entries(list.getMembersList())));
-    } catch (LodestoneException e) {
-      LOG.atDebug()
-          .setCause(e)
-          .addKeyValue("endpoint", endpoint)
-          .log("an endpoint does not answer");
-      return Optional.empty();
-    }
+  private static boolean isFrom(MemberListing answer, MemberList.Entry member) {
+    return Long.toHexString(answer.memberId()).equals(member.id());
   }
 
   private static List<MemberList.Entry> entries(List<Member> members) {
@@ -291,8 +252,8 @@ final class EndpointResolver {
     }
   }
 
-  private void remember(Answer answer) {
-    Known known = new Known(answer.clusterId(), answer.members());
+  private void remember(MemberListing answer) {
+    Known known = new Known(answer.clusterId(), entries(answer.members()));
     seen.remove(known);
     seen.addFirst(known);
   }

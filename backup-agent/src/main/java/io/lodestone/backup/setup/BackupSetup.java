@@ -17,9 +17,10 @@ import io.lodestone.backup.files.FileSelection;
 import io.lodestone.backup.notify.Receivers;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClientRemedy;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.MemberLocator;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.divergence.MemberChecks;
 import io.lodestone.repository.keys.Keyset;
@@ -462,12 +463,16 @@ public final class BackupSetup {
     List<Endpoint> endpoints = new ArrayList<>(cluster.endpoints());
     try (EtcdConnection connection = EtcdConnection.open(cluster)) {
       long revision = connection.revision();
-      MemberLocator locator = MemberLocator.ask(connection, connection.memberList());
-      locator.findAll(cluster.callTimeout()).stream()
-          .map(MemberLocator.Located::endpoint)
+      ClusterSurvey survey =
+          ClusterSurvey.of(connection).withAdvertisedUrls(connection, cluster.callTimeout());
+      survey.reachable().stream()
+          .map(MemberStatus::endpoint)
           .filter(own -> !cluster.endpoints().contains(own))
           .forEach(endpoints::add);
-      locator.failures().forEach(failure -> steps.accept("warning: " + failure.getMessage()));
+      survey
+          .failures()
+          .values()
+          .forEach(failure -> steps.accept("warning: " + failure.getMessage()));
       steps.accept(
           "the cluster is at revision "
               + revision

@@ -1,14 +1,10 @@
 package io.lodestone.backup.setup;
 
-import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.api.etcdserverpb.MemberListRequest;
-import io.lodestone.api.etcdserverpb.MemberListResponse;
+import io.lodestone.client.AdvertisedUrls;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.MemberLocator;
+import io.lodestone.client.MemberListing;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,16 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the endpoints at which this machine reaches the voters that a cluster has now. */
 public final class PresentEndpoints {
-  private static final Logger LOG = LoggerFactory.getLogger(PresentEndpoints.class);
-  private static final Pattern LOCAL =
-      Pattern.compile("localhost|127\\..*|0\\.0\\.0\\.0|\\[::1?\\]");
 
   private final ClientOptions source;
 
@@ -39,31 +29,38 @@ public final class PresentEndpoints {
    * if advertised URLs are of no use from here.
    */
   public List<Endpoint> find() {
-    Map<Endpoint, MemberListResponse> answers = new LinkedHashMap<>();
-    source.endpoints().forEach(one -> ask(one).ifPresent(answer -> answers.put(one, answer)));
+    Map<Endpoint, MemberListing> answers = new LinkedHashMap<>();
+    source
+        .endpoints()
+        .forEach(
+            one -> MemberListing.at(one, source).ifPresent(answer -> answers.put(one, answer)));
     if (answers.values().stream().map(PresentEndpoints::voterIds).distinct().count() != 1) {
       return source.endpoints();
     }
-    MemberListResponse list = answers.values().iterator().next();
-    Predicate<Endpoint> shared = url -> MemberLocator.isShared(url, list.getMembersList());
+    MemberListing list = answers.values().iterator().next();
+    Predicate<Endpoint> shared = url -> AdvertisedUrls.isShared(url, list.members());
     answers.keySet().removeIf(shared);
     Set<Endpoint> present = new LinkedHashSet<>(answers.keySet());
     boolean usable = false;
     boolean complete = !voterIds(list).isEmpty();
-    for (Member voter : voters(list)) {
+    for (Member voter : list.voters()) {
       List<Endpoint> urls = advertised(voter).stream().filter(shared.negate()).toList();
-      if (answers.values().stream().anyMatch(answer -> isFrom(answer, voter))) {
+      if (answers.values().stream().anyMatch(answer -> answer.memberId() == voter.getID())) {
         usable |= urls.stream().anyMatch(answers::containsKey);
         continue;
       }
       Optional<Endpoint> answering =
           urls.stream()
-              .filter(url -> ask(url).filter(answer -> isFrom(answer, voter)).isPresent())
+              .filter(
+                  url ->
+                      MemberListing.at(url, source)
+                          .filter(answer -> answer.memberId() == voter.getID())
+                          .isPresent())
               .findFirst();
       usable |= answering.isPresent();
       complete &= answering.isPresent();
       answering
-          .or(() -> urls.stream().filter(url -> !isLocal(url)).findFirst())
+          .or(() -> urls.stream().filter(url -> !url.isLocal()).findFirst())
           .ifPresent(present::add);
     }
     // The machine's own member may only be down for now.
@@ -72,49 +69,18 @@ public final class PresentEndpoints {
   }
 
   /** A loopback address stands for each machine's own member, unless members advertise such. */
-  private boolean isOwn(Endpoint endpoint, MemberListResponse list) {
-    return isLocal(endpoint)
-        && voters(list).stream()
+  private boolean isOwn(Endpoint endpoint, MemberListing list) {
+    return endpoint.isLocal()
+        && list.voters().stream()
             .flatMap(voter -> advertised(voter).stream())
-            .noneMatch(PresentEndpoints::isLocal);
+            .noneMatch(Endpoint::isLocal);
   }
 
-  private static boolean isLocal(Endpoint endpoint) {
-    return LOCAL.matcher(endpoint.host()).matches();
-  }
-
-  /** Keeps to the configured scheme, so that a password meant for TLS is never sent without it. */
   private List<Endpoint> advertised(Member member) {
-    String scheme = source.endpoints().stream().anyMatch(Endpoint::tls) ? "https://" : "http://";
-    return member.getClientURLsList().stream()
-        .filter(url -> url.startsWith(scheme))
-        .map(Endpoint::parse)
-        .toList();
+    return AdvertisedUrls.usableWith(source, member.getClientURLsList());
   }
 
-  private static boolean isFrom(MemberListResponse answer, Member member) {
-    return answer.getHeader().getMemberId() == member.getID();
-  }
-
-  private static List<Member> voters(MemberListResponse list) {
-    return list.getMembersList().stream().filter(member -> !member.getIsLearner()).toList();
-  }
-
-  private static Set<Long> voterIds(MemberListResponse list) {
-    return voters(list).stream().map(Member::getID).collect(Collectors.toSet());
-  }
-
-  private Optional<MemberListResponse> ask(Endpoint endpoint) {
-    try (EtcdConnection member = EtcdConnection.open(source.withEndpoints(List.of(endpoint)))) {
-      return Optional.of(
-          member.ask(
-              endpoint, ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()));
-    } catch (LodestoneException e) {
-      LOG.atDebug()
-          .setCause(e)
-          .addKeyValue("endpoint", endpoint)
-          .log("an endpoint does not answer");
-      return Optional.empty();
-    }
+  private static Set<Long> voterIds(MemberListing list) {
+    return list.voters().stream().map(Member::getID).collect(Collectors.toSet());
   }
 }

@@ -1,7 +1,6 @@
 package io.lodestone.client;
 
 import io.lodestone.api.ErrorCode;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
@@ -9,13 +8,12 @@ import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,35 +76,26 @@ final class AuthStatusSupport {
       return false;
     }
     ClientOptions quick = cluster.options().withTimeouts(PROBE_TIMEOUT, PROBE_TIMEOUT);
-    // Keeps to the scheme, so that a password meant for TLS is never sent without it.
-    Stream<Endpoint> advertised =
-        members.stream()
-            .flatMap(member -> member.getClientURLsList().stream())
-            .filter(url -> url.startsWith(asked.tls() ? "https://" : "http://"))
-            .map(Endpoint::parse);
     return clusterVersion(quick, asked)
         .map(AuthStatusSupport::isTooOld)
-        .orElseGet(
-            () ->
-                !surveyFindsOnlyNew(
-                    quick, members, Stream.concat(cluster.endpoints().stream(), advertised)));
+        .orElseGet(() -> !surveyFindsOnlyNew(quick, members));
   }
 
-  /** A member that does not answer under its own id may be old. */
-  private boolean surveyFindsOnlyNew(
-      ClientOptions options, List<Member> members, Stream<Endpoint> urls) {
+  /** A member that does not answer under its own id may be old. That goes for learners too. */
+  private boolean surveyFindsOnlyNew(ClientOptions options, List<Member> members) {
     if (System.nanoTime() - nextSurveyNanos < 0) {
       return false;
     }
-    Map<Long, String> versions = new HashMap<>();
-    urls.distinct()
-        .flatMap(url -> statusAt(options, url).stream())
-        .forEach(status -> versions.put(status.getHeader().getMemberId(), status.getVersion()));
-    if (!members.stream().map(Member::getID).allMatch(versions::containsKey)) {
+    Set<Endpoint> urls = new LinkedHashSet<>(options.endpoints());
+    members.forEach(
+        one -> urls.addAll(AdvertisedUrls.usableWith(options, one.getClientURLsList())));
+    ClusterSurvey survey =
+        ClusterSurvey.of(members, List.copyOf(urls), url -> statusAt(options, url));
+    if (!members.stream().map(Member::getID).allMatch(survey::reaches)) {
       nextSurveyNanos = System.nanoTime() + SURVEY_PAUSE.toNanos();
       return false;
     }
-    return versions.values().stream().noneMatch(AuthStatusSupport::isTooOld);
+    return survey.answers().stream().noneMatch(one -> isTooOld(one.status().getVersion()));
   }
 
   /** The lowest version of all members, also of those that are down. */
@@ -123,12 +112,9 @@ final class AuthStatusSupport {
     }
   }
 
-  private static Optional<StatusResponse> statusAt(ClientOptions options, Endpoint member) {
+  private static StatusResponse statusAt(ClientOptions options, Endpoint member) {
     try (EtcdConnection alone = EtcdConnection.open(options.withEndpoints(List.of(member)))) {
-      return Optional.of(alone.status(member));
-    } catch (LodestoneException e) {
-      LOG.atDebug().setCause(e).addKeyValue("member", member).log("cannot read a member's version");
-      return Optional.empty();
+      return alone.status(member);
     }
   }
 

@@ -68,6 +68,11 @@ public record ClientOptions(
         .orElse(this);
   }
 
+  /** Whether any endpoint is reached over TLS. */
+  public boolean usesTls() {
+    return endpoints.stream().anyMatch(Endpoint::tls);
+  }
+
   /** The same options for other endpoints. */
   public ClientOptions withEndpoints(List<Endpoint> others) {
     return new ClientOptions(others, tls, credentials, connectTimeout, callTimeout);

@@ -29,7 +29,7 @@ public final class ClusterGuard {
    */
   public static boolean demandsCertificate(ClientOptions cluster) {
     TlsOptions tls = cluster.tls();
-    if (tls.certificateFile().isEmpty() || cluster.endpoints().stream().noneMatch(Endpoint::tls)) {
+    if (tls.certificateFile().isEmpty() || !cluster.usesTls()) {
       return false;
     }
     TlsOptions without =

@@ -21,6 +21,7 @@ public record Endpoint(String host, int port, boolean tls) {
   private static final int DEFAULT_PORT = 2379;
   private static final int HIGHEST_PORT = 65_535;
   private static final int NO_PORT = -1;
+  private static final Pattern LOCAL = Pattern.compile("localhost|127\\..*|0\\.0\\.0\\.0|\\[::1?]");
 
   /**
    * As in etcd, the file is all that follows the scheme. {@code unix:2379} is a host and a port.
@@ -75,6 +76,11 @@ public record Endpoint(String host, int port, boolean tls) {
   /** Whether {@code text} names a Unix socket. */
   public static boolean isSocket(String text) {
     return SOCKET.matcher(text.strip()).matches();
+  }
+
+  /** Whether the host means the machine that uses this address, whichever that is. */
+  public boolean isLocal() {
+    return LOCAL.matcher(host).matches();
   }
 
   /** The file, if this is a Unix socket. */

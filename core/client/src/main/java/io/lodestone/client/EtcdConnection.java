@@ -16,6 +16,10 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.Target;
+import io.lodestone.api.etcdserverpb.AlarmMember;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmResponse;
+import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthStatusRequest;
 import io.lodestone.api.etcdserverpb.AuthStatusResponse;
@@ -191,6 +195,15 @@ public final class EtcdConnection implements AutoCloseable {
             Optional.of(this));
   }
 
+  /** Another connection to this cluster, at an address that may be unreachable from here. */
+  public EtcdConnection at(Endpoint address, Duration timeout) {
+    ClusterId expected = clusterId();
+    EtcdConnection other =
+        open(options.withTimeouts(timeout, timeout).withEndpoints(List.of(address)));
+    other.expectCluster(expected);
+    return other;
+  }
+
   /**
    * Another connection to this cluster, which reaches only this member: see {@link #expectMember}.
    */
@@ -234,7 +247,7 @@ public final class EtcdConnection implements AutoCloseable {
       if (other != null) {
         throw new LodestoneException(
             other + " and " + endpoint + " both lead to member " + Long.toHexString(id),
-            MemberLocator.USE_OWN_ENDPOINTS);
+            ClusterSurvey.USE_OWN_ENDPOINTS);
       }
     }
     seen.forEach((id, endpoint) -> expectMember(endpoint, id));
@@ -488,6 +501,28 @@ public final class EtcdConnection implements AutoCloseable {
   public List<Member> memberList() {
     return read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
         .getMembersList();
+  }
+
+  /** The alarms that are raised. The request goes through Raft's log, so it needs a quorum. */
+  public List<AlarmMember> alarms() {
+    return read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
+        .getAlarmsList();
+  }
+
+  public List<AlarmMember> alarms(AlarmType type) {
+    return alarms().stream().filter(alarm -> alarm.getAlarm() == type).toList();
+  }
+
+  /** Clears an alarm. Does nothing if it is not raised, so the request is repeated like a read. */
+  public void disarm(long memberId, AlarmType type) {
+    AlarmResponse unused =
+        read(
+            MaintenanceGrpc.getAlarmMethod(),
+            AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                .setMemberID(memberId)
+                .setAlarm(type)
+                .build());
   }
 
   /** The ids of all leases, as they are at the cluster's newest revision or later. */

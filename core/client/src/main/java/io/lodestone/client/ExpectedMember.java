@@ -29,7 +29,7 @@ record ExpectedMember(LongPredicate ids, String complaint) {
   UnavailableException mismatch(Endpoint endpoint, ResponseHeader header, boolean neverSent) {
     return new UnavailableException(
         endpoint + " leads to member " + Long.toHexString(header.getMemberId()) + ", " + complaint,
-        MemberLocator.USE_OWN_ENDPOINTS,
+        ClusterSurvey.USE_OWN_ENDPOINTS,
         neverSent,
         null);
   }

@@ -50,9 +50,10 @@
  *       SnapshotDelivery}.
  *   <li><b>Read a prefix or kine.</b> {@code PrefixSource}, {@code PrefixSnapshotSource}, {@code
  *       KineSource}. Internal: {@code PrefixStream}, {@code PrefixSnapshotReader}, {@code Kine}.
- *   <li><b>Examine a cluster.</b> {@link QuorumProbe}, {@link CompactionProbe}, {@link
- *       DivergenceProbe}, {@link CommonRevision}, {@link LeaseReader}, {@link KeysWithoutLease},
- *       {@link MetricsScraper}.
+ *   <li><b>Examine a cluster.</b> {@link ClusterSurvey}, {@link MemberListing}, {@link
+ *       AdvertisedUrls}, {@link QuorumProbe}, {@link CompactionProbe}, {@link DivergenceProbe},
+ *       {@link CommonRevision}, {@link LeaseReader}, {@link KeysWithoutLease}, {@link
+ *       MetricsScraper}.
  *   <li><b>Control replicas and proxies.</b> {@link ReplicaControl}, {@link ReplicaState}, {@link
  *       ProxyAdminClient}.
  * </ul>

@@ -161,8 +161,11 @@ final class SharedAddressTest {
 
   private static List<Endpoint> locate(List<Member> members, String... endpoints) {
     try (EtcdConnection cluster = connect(endpoints)) {
-      return MemberLocator.ask(cluster, members).findAll(TIMEOUT).stream()
-          .map(MemberLocator.Located::endpoint)
+      return ClusterSurvey.of(members, cluster.endpoints(), cluster::status)
+          .withAdvertisedUrls(cluster, TIMEOUT)
+          .reachable()
+          .stream()
+          .map(MemberStatus::endpoint)
           .toList();
     }
   }

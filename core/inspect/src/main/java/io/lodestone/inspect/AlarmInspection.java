@@ -3,8 +3,6 @@ package io.lodestone.inspect;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.AlarmMember;
-import io.lodestone.api.etcdserverpb.AlarmRequest;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -79,8 +77,7 @@ public final class AlarmInspection implements Inspection {
   }
 
   private List<InspectionFinding> raised() {
-    AlarmRequest all = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
-    List<AlarmMember> raised = cluster.read(MaintenanceGrpc.getAlarmMethod(), all).getAlarmsList();
+    List<AlarmMember> raised = cluster.alarms();
     return raised.isEmpty()
         ? List.of(InspectionFinding.fine("cluster", "no alarm is raised"))
         : raised.stream().map(AlarmInspection::alarm).toList();

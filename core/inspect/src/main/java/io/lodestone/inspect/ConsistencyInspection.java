@@ -5,9 +5,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.MemberLocator;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.compare.MemberComparison;
@@ -135,7 +135,7 @@ public final class ConsistencyInspection implements Inspection {
     String what = "leads to the same member as " + first + ", which counts once";
     return cluster.endpoints().size() > member.memberList().size()
         ? InspectionFinding.fine(endpoint, what)
-        : InspectionFinding.warning(endpoint, what, MemberLocator.USE_OWN_ENDPOINTS)
+        : InspectionFinding.warning(endpoint, what, ClusterSurvey.USE_OWN_ENDPOINTS)
             .as(Kind.MEMBERSHIP);
   }
 

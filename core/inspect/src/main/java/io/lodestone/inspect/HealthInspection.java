@@ -1,12 +1,15 @@
 package io.lodestone.inspect;
 
+import com.google.common.base.Stopwatch;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.inspect.InspectionFinding.Kind;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import java.util.ArrayList;
@@ -14,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -52,20 +54,12 @@ public final class HealthInspection implements Inspection {
     return "health";
   }
 
-  /** One member's response, and how long it took. */
-  private record Answer(Endpoint endpoint, StatusResponse status, long millis) {}
-
   @Override
   public List<InspectionFinding> inspect() {
     List<InspectionFinding> seen = new ArrayList<>();
-    List<Answer> answers = new ArrayList<>();
-    for (Endpoint endpoint : cluster.endpoints()) {
-      try {
-        answers.add(ask(endpoint));
-      } catch (LodestoneException e) {
-        seen.add(withoutStatus(endpoint, e));
-      }
-    }
+    ClusterSurvey survey = ClusterSurvey.ofEndpoints(cluster);
+    survey.failures().forEach((endpoint, failure) -> seen.add(withoutStatus(endpoint, failure)));
+    List<MemberStatus> answers = survey.answers();
     boolean anyAnswers =
         !answers.isEmpty() || seen.stream().anyMatch(one -> one.verdict() == Verdict.FINE);
     if (!answers.isEmpty() && isKine(cluster, answers.get(0).status())) {
@@ -75,7 +69,7 @@ public final class HealthInspection implements Inspection {
     }
     long head =
         answers.stream().mapToLong(answer -> answer.status().getRaftIndex()).max().orElse(0);
-    answers.forEach(answer -> seen.add(member(answer, head)));
+    answers.forEach(answer -> seen.add(timed(answer, head)));
     if (answers.stream().map(answer -> answer.status().getLeader()).distinct().count() > 1) {
       seen.add(
           InspectionFinding.problem(
@@ -86,7 +80,9 @@ public final class HealthInspection implements Inspection {
     }
     seen.add(
         anyAnswers
-            ? quorum(cluster.endpoints().size() - countDuplicates(answers))
+            ? quorum(
+                survey.failures().size()
+                    + answers.stream().map(MemberStatus::id).distinct().count())
             : InspectionFinding.problem(
                     "cluster",
                     "none of the given members responds",
@@ -112,17 +108,19 @@ public final class HealthInspection implements Inspection {
   }
 
   /**
-   * Requests the status twice, and measures the second response. The first one also waits for the
-   * connection, and for our own start.
+   * Times a second request, since the first also waits for the connection and for our own start.
    */
-  private Answer ask(Endpoint endpoint) {
-    var unused = cluster.status(endpoint);
-    long began = System.nanoTime();
-    StatusResponse status = cluster.status(endpoint);
-    return new Answer(endpoint, status, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+  private InspectionFinding timed(MemberStatus answer, long head) {
+    Stopwatch watch = Stopwatch.createStarted();
+    try {
+      StatusResponse unused = cluster.status(answer.endpoint());
+      return member(answer, head, watch.elapsed().toMillis());
+    } catch (LodestoneException e) {
+      return withoutStatus(answer.endpoint(), e);
+    }
   }
 
-  private static InspectionFinding member(Answer answer, long head) {
+  private static InspectionFinding member(MemberStatus answer, long head, long millis) {
     StatusResponse status = answer.status();
     String who = answer.endpoint().toString();
     String what =
@@ -130,14 +128,14 @@ public final class HealthInspection implements Inspection {
             Locale.ROOT,
             "etcd %s%s%s, revision %d, raft index %d, %s of %s in use, %d ms",
             status.getVersion(),
-            status.getLeader() == status.getHeader().getMemberId() ? ", leads" : "",
+            answer.leads() ? ", leads" : "",
             status.getIsLearner() ? ", learner" : "",
             status.getHeader().getRevision(),
             status.getRaftIndex(),
             Quantities.bytes(status.getDbSizeInUse()),
             Quantities.bytes(status.getDbSize()),
-            answer.millis());
-    if (status.getLeader() == 0) {
+            millis);
+    if (!answer.hasLeader()) {
       return InspectionFinding.problem(who, "has no leader: " + what, "check the other members")
           .as(Kind.NO_LEADER);
     }
@@ -153,7 +151,7 @@ public final class HealthInspection implements Inspection {
               "check its disk and its network")
           .as(Kind.MEMBER_BEHIND);
     }
-    if (answer.millis() > SLOW_MILLIS) {
+    if (millis > SLOW_MILLIS) {
       return InspectionFinding.warning(
               who, "responds slowly: " + what, "check its disk and its network")
           .as(Kind.MEMBER_SLOW);
@@ -170,12 +168,6 @@ public final class HealthInspection implements Inspection {
         .matcher(String.join("; ", told))
         .replaceAll(id -> "member " + Long.toHexString(Long.parseUnsignedLong(id.group(1))))
         .strip();
-  }
-
-  /** How many answers came from a member that has also answered at another endpoint. */
-  private static long countDuplicates(List<Answer> answers) {
-    return answers.size()
-        - answers.stream().map(one -> one.status().getHeader().getMemberId()).distinct().count();
   }
 
   private InspectionFinding quorum(long inspected) {

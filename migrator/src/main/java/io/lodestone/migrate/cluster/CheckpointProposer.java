@@ -11,6 +11,7 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.wal.LeaseCheckpoints;
 import java.util.List;
@@ -56,19 +57,19 @@ final class CheckpointProposer {
   }
 
   Route findRoute() throws InterruptedException {
-    LeaderSearch.Answer answer = PeerPorts.answerOf(leader.search());
+    MemberStatus answer = PeerPorts.answerOf(leader.search());
     ports.requireNoKine();
     PeerPorts.requireNoStore(answer.status());
     List<Member> members =
         cluster
             .ask(
-                answer.member(),
+                answer.endpoint(),
                 ClusterGrpc.getMemberListMethod(),
                 MemberListRequest.getDefaultInstance(),
                 LeaseCalls.TIMEOUT)
             .getMembersList();
     // A member without a leader would keep the proposal, and apply it after later ones.
-    if (!answer.knowsLeader()
+    if (!answer.hasLeader()
         || members.stream()
             .anyMatch(
                 member ->
@@ -78,13 +79,13 @@ final class CheckpointProposer {
     }
     Member member =
         members.stream()
-            .filter(listed -> listed.getID() == answer.memberId())
+            .filter(listed -> listed.getID() == answer.id())
             .findFirst()
             .orElseThrow(
                 () ->
                     new LodestoneException(
-                        answer.member() + " is not in its cluster's member list",
+                        answer.endpoint() + " is not in its cluster's member list",
                         "list only current members as endpoints"));
-    return new Route(answer.member(), ports.open(member));
+    return new Route(answer.endpoint(), ports.open(member));
   }
 }

@@ -10,7 +10,6 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.peer.ProposalSender;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +47,7 @@ public final class FencedLog implements AutoCloseable {
    */
   public static Optional<FencedLog> open(EtcdConnection cluster, List<TlsOptions> peerTls)
       throws InterruptedException {
-    List<AlarmMember> alarms = AlarmFence.alarms(cluster);
+    List<AlarmMember> alarms = cluster.alarms();
     if (alarms.size() != 1 || alarms.get(0).getAlarm() != AlarmType.CORRUPT) {
       return Optional.empty();
     }

@@ -9,6 +9,7 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.HostLookup;
+import io.lodestone.client.MemberStatus;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -33,28 +34,14 @@ final class LeaderSearch {
   /** The leader and term of the last search, if that leader was none of the endpoints. */
   private volatile Optional<StatusResponse> unlistedLeader = Optional.empty();
 
-  /** What one member has reported. */
-  record Answer(Endpoint member, StatusResponse status) {
-    long memberId() {
-      return status.getHeader().getMemberId();
-    }
-
-    boolean knowsLeader() {
-      return status.getLeader() != 0;
-    }
-
-    boolean isLeader() {
-      return knowsLeader() && status.getLeader() == memberId();
-    }
-  }
-
   /**
    * @param running false if every member refuses connections
    * @param term 0 if no leader was found
    * @param answer that of the leader, or else of another member
    * @param error why no member has answered
    */
-  record Result(boolean running, long term, Optional<Answer> answer, Optional<String> error) {}
+  record Result(
+      boolean running, long term, Optional<MemberStatus> answer, Optional<String> error) {}
 
   LeaderSearch(EtcdConnection cluster) {
     this.cluster = cluster;
@@ -69,15 +56,15 @@ final class LeaderSearch {
   /** Makes one request if the leader is unchanged, and at most one to each member otherwise. */
   Result search() {
     boolean silentMember = false;
-    Optional<Answer> follower = Optional.empty();
+    Optional<MemberStatus> follower = Optional.empty();
     Optional<String> error = Optional.empty();
     for (Endpoint candidate : candidates()) {
       try {
-        Answer answer = ask(candidate);
-        if (answer.isLeader() || followsUnlistedLeader(answer.status())) {
+        MemberStatus answer = ask(candidate);
+        if (answer.leads() || followsUnlistedLeader(answer.status())) {
           return found(answer);
         }
-        follower = follower.filter(Answer::knowsLeader).or(() -> Optional.of(answer));
+        follower = follower.filter(MemberStatus::hasLeader).or(() -> Optional.of(answer));
       } catch (LodestoneException e) {
         silentMember |= !refusesConnections(candidate, e);
         error = Optional.of(FailureText.reason(e));
@@ -87,12 +74,12 @@ final class LeaderSearch {
       misses.incrementAndGet();
       return new Result(silentMember, 0, Optional.empty(), error);
     }
-    if (!silentMember && follower.get().knowsLeader()) {
+    if (!silentMember && follower.get().hasLeader()) {
       return found(follower.get());
     }
     // A leader that is only slow gets slower if a follower forwards the calls to it.
     if (misses.incrementAndGet() > 1) {
-      member = follower.get().member();
+      member = follower.get().endpoint();
     }
     return new Result(true, 0, follower, Optional.empty());
   }
@@ -101,8 +88,8 @@ final class LeaderSearch {
     return Stream.concat(Stream.of(member), cluster.endpoints().stream()).distinct().toList();
   }
 
-  private Answer ask(Endpoint candidate) {
-    return new Answer(
+  private MemberStatus ask(Endpoint candidate) {
+    return new MemberStatus(
         candidate,
         cluster.ask(
             candidate,
@@ -120,10 +107,10 @@ final class LeaderSearch {
         .isPresent();
   }
 
-  private Result found(Answer answer) {
+  private Result found(MemberStatus answer) {
     misses.set(0);
-    member = answer.member();
-    unlistedLeader = answer.isLeader() ? Optional.empty() : Optional.of(answer.status());
+    member = answer.endpoint();
+    unlistedLeader = answer.leads() ? Optional.empty() : Optional.of(answer.status());
     // The header's term is the one that an answer about a lease has too.
     return new Result(
         true, answer.status().getHeader().getRaftTerm(), Optional.of(answer), Optional.empty());

@@ -6,6 +6,7 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.peer.PeerTlsSettings;
 import io.lodestone.peer.ProposalSender;
@@ -70,7 +71,7 @@ public final class PeerPorts {
     }
   }
 
-  static LeaderSearch.Answer answerOf(LeaderSearch.Result found) {
+  static MemberStatus answerOf(LeaderSearch.Result found) {
     return found
         .answer()
         .orElseThrow(

@@ -17,14 +17,15 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.api.etcdserverpb.MemberListResponse;
 import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.LeaseReader;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.migrate.fence.AlarmFence;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -118,7 +119,7 @@ public final class RemoteCluster implements Cluster {
 
   @Override
   public Set<AlarmType> alarms() {
-    return AlarmFence.alarms(connection).stream()
+    return connection.alarms().stream()
         .map(AlarmMember::getAlarm)
         .collect(ImmutableSet.toImmutableSet());
   }
@@ -175,37 +176,34 @@ public final class RemoteCluster implements Cluster {
 
   @Override
   public boolean tryMoveLeader() {
-    List<LeaderSearch.Answer> voters = answeringVoters();
-    Optional<LeaderSearch.Answer> leader =
-        voters.stream().filter(LeaderSearch.Answer::isLeader).findFirst();
-    Optional<LeaderSearch.Answer> successor =
-        voters.stream().filter(voter -> voter.knowsLeader() && !voter.isLeader()).findFirst();
+    ClusterSurvey survey = ClusterSurvey.ofEndpoints(connection);
+    survey
+        .failures()
+        .values()
+        .forEach(
+            e ->
+                LOG.atWarn()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("a member cannot become the leader"));
+    Optional<MemberStatus> leader = survey.leader();
+    Optional<MemberStatus> successor =
+        survey.answers().stream()
+            .filter(one -> one.hasLeader() && !one.leads() && !one.isLearner())
+            .findFirst();
     if (leader.isEmpty() || successor.isEmpty()) {
       return false;
     }
     try {
       LOG.atInfo().log("moving the leader, which renews the leases that have run out");
       connection.ask(
-          leader.get().member(),
+          leader.get().endpoint(),
           MaintenanceGrpc.getMoveLeaderMethod(),
-          MoveLeaderRequest.newBuilder().setTargetID(successor.get().memberId()).build());
+          MoveLeaderRequest.newBuilder().setTargetID(successor.get().id()).build());
       return true;
     } catch (LodestoneException e) {
       LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot move the leader");
       return false;
     }
-  }
-
-  private List<LeaderSearch.Answer> answeringVoters() {
-    List<LeaderSearch.Answer> answers = new ArrayList<>();
-    for (Endpoint member : connection.endpoints()) {
-      try {
-        answers.add(new LeaderSearch.Answer(member, connection.status(member)));
-      } catch (LodestoneException e) {
-        LOG.atWarn().addKeyValue("reason", e.getMessage()).log("a member cannot become the leader");
-      }
-    }
-    return answers.stream().filter(answer -> !answer.status().getIsLearner()).toList();
   }
 
   @Override

@@ -96,7 +96,7 @@ final class RemoteLeaseChannel implements LeaseChannel {
       LeaderSearch.Result found = calls.leader().search();
       term = found.term();
       Optional<Set<LeaseId>> leases =
-          found.answer().filter(any -> withLeases).map(answer -> leasesOf(answer.member()));
+          found.answer().filter(any -> withLeases).map(answer -> leasesOf(answer.endpoint()));
       return new Survey(!found.running(), term, leases, found.error());
     } catch (RuntimeException e) {
       return new Survey(false, term, Optional.empty(), Optional.of(FailureText.reason(e)));

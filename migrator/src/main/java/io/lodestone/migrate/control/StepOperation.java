@@ -18,7 +18,6 @@ import io.lodestone.migrate.MigrationStep;
 import io.lodestone.migrate.SourceFencedException;
 import io.lodestone.migrate.directory.MigrationDirectory;
 import io.lodestone.migrate.directory.MigrationRequest;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
@@ -107,8 +106,7 @@ public final class StepOperation implements Operation<Plan, MigrationReport> {
             .filter(begun -> !begun.equals(from))
             .isPresent()
         || (!source.isKine()
-            && AlarmFence.alarms(source).stream()
-                .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT))) {
+            && source.alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT))) {
       return Optional.empty();
     }
     Optional<Target.Cluster> to = state.synthesizing().flatMap(StepOperation::cluster);

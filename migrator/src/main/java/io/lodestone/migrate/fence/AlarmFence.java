@@ -37,7 +37,7 @@ public final class AlarmFence implements Fence {
     chooseMember();
     // Loads the code for the alarm's response before writers wait for it.
     AlarmResponse unused = AlarmResponse.newBuilder().addAlarms(AlarmMember.newBuilder()).build();
-    List<AlarmMember> left = corruptAlarms(cluster);
+    List<AlarmMember> left = cluster.alarms(AlarmType.CORRUPT);
     if (!left.isEmpty()) {
       throw new LodestoneException(
           "the cluster already had a CORRUPT alarm for member "
@@ -57,7 +57,7 @@ public final class AlarmFence implements Fence {
   @Override
   public void lower() {
     AlarmResponse unused = send(AlarmAction.DEACTIVATE);
-    List<AlarmMember> left = corruptAlarms(cluster);
+    List<AlarmMember> left = cluster.alarms(AlarmType.CORRUPT);
     if (!left.isEmpty()) {
       throw new LodestoneException(
               "the cluster still has a CORRUPT alarm for member "
@@ -89,17 +89,5 @@ public final class AlarmFence implements Fence {
         .map(Member::getID)
         .min(Long::compareUnsigned)
         .orElseThrow(() -> new IllegalStateException("a cluster without members"));
-  }
-
-  static List<AlarmMember> corruptAlarms(EtcdConnection cluster) {
-    return alarms(cluster).stream().filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT).toList();
-  }
-
-  public static List<AlarmMember> alarms(EtcdConnection cluster) {
-    return cluster
-        .read(
-            MaintenanceGrpc.getAlarmMethod(),
-            AlarmRequest.newBuilder().setAction(AlarmAction.GET).build())
-        .getAlarmsList();
   }
 }

@@ -6,7 +6,6 @@ import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.cluster.LeaseCalls;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.lockstep.HistorySynthesisOptions;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.migrate.run.MigrationContext;
@@ -132,6 +131,6 @@ public record DestinationReplay(RevisionReplaySink sink) implements RunningDesti
 
   @Override
   public List<AlarmMember> alarms(EtcdConnection cluster) {
-    return AlarmFence.alarms(cluster);
+    return cluster.alarms();
   }
 }

@@ -4,7 +4,6 @@ import com.google.common.base.Throwables;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.migrate.fence.AlarmFence;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +32,7 @@ final class HarmlessProposals {
    * its first failed request.
    */
   static long send(EtcdConnection cluster, long wanted) throws InterruptedException {
-    Callable<List<AlarmMember>> proposal = () -> AlarmFence.alarms(cluster);
+    Callable<List<AlarmMember>> proposal = () -> cluster.alarms();
     ExecutorService senders =
         Executors.newFixedThreadPool(SENDERS, Threads.numberedDaemons("migrate-raft-index"));
     try {

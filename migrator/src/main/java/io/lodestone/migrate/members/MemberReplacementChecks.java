@@ -3,14 +3,14 @@ package io.lodestone.migrate.members;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.AdvertisedUrls;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.MemberLocator;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.plan.CutoverEffects;
 import io.lodestone.migrate.plan.KineChecks;
 import io.lodestone.migrate.plan.LockChecks;
@@ -92,12 +92,12 @@ public final class MemberReplacementChecks {
     for (Endpoint endpoint : source.endpoints()) {
       StatusResponse status = statusOfOldMember(source, endpoint);
       named.add(status.getHeader().getMemberId());
-      if (MemberLocator.isShared(endpoint, members)) {
+      if (AdvertisedUrls.isShared(endpoint, members)) {
         checks.add(
             PreflightCheck.problem(
                 "source",
                 "several members advertise " + endpoint + ", so it may lead to any of them",
-                MemberLocator.USE_OWN_ENDPOINTS));
+                ClusterSurvey.USE_OWN_ENDPOINTS));
       }
       if (EtcdVersion.mayStoreStaleMembers(status.getVersion())) {
         checks.add(
@@ -234,7 +234,7 @@ public final class MemberReplacementChecks {
   }
 
   static List<PreflightCheck> alarms(EtcdConnection cluster) {
-    return AlarmFence.alarms(cluster).stream()
+    return cluster.alarms().stream()
         .map(
             alarm ->
                 PreflightCheck.problem(

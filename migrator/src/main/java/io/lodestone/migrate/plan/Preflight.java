@@ -4,9 +4,10 @@ import io.lodestone.api.ClusterId;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.AdvertisedUrls;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.MemberLocator;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.compare.ClusterComparison;
 import io.lodestone.migrate.DestinationSeed;
@@ -16,7 +17,6 @@ import io.lodestone.migrate.NewEtcdDirectories;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.VerificationException;
 import io.lodestone.migrate.clients.ProxyControl;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.fence.Fences;
 import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.follow.UserTransfer;
@@ -172,7 +172,7 @@ public final class Preflight {
     for (Endpoint endpoint : source.endpoints()) {
       StatusResponse status = source.status(endpoint);
       bytes = Math.max(bytes, status.getDbSize());
-      if (!MemberLocator.isShared(endpoint, listed)) {
+      if (!AdvertisedUrls.isShared(endpoint, listed)) {
         reached.add(status.getHeader().getMemberId());
       }
       String what =
@@ -197,13 +197,14 @@ public final class Preflight {
           PreflightCheck.warning(
               "source",
               "several endpoints may lead to the same member, so not every member is compared",
-              MemberLocator.USE_OWN_ENDPOINTS));
+              ClusterSurvey.USE_OWN_ENDPOINTS));
     }
     return bytes;
   }
 
   private void alarms() {
-    AlarmFence.alarms(source)
+    source
+        .alarms()
         .forEach(
             alarm ->
                 checks.add(

@@ -11,7 +11,6 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.PreflightCheck;
-import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.EtcdVersion;
 import java.util.ArrayList;
@@ -57,7 +56,8 @@ public final class RunningDestinationCheck {
               "its endpoints belong to the source itself",
               "use the endpoints of the new cluster"));
     }
-    AlarmFence.alarms(destination)
+    destination
+        .alarms()
         .forEach(
             alarm ->
                 checks.add(

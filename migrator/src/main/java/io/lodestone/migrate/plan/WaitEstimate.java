@@ -4,7 +4,6 @@ import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.MigrationMethod;
 import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.fence.AlarmFence;
 import java.util.Arrays;
 import java.util.List;
 
@@ -50,7 +49,7 @@ public final class WaitEstimate {
     long[] nanos = new long[SAMPLES];
     for (int i = 0; i < SAMPLES; i++) {
       long begun = System.nanoTime();
-      List<AlarmMember> unused = AlarmFence.alarms(source);
+      List<AlarmMember> unused = source.alarms();
       nanos[i] = System.nanoTime() - begun;
     }
     Arrays.sort(nanos);

@@ -1,87 +1,62 @@
 package io.lodestone.operator.cluster;
 
 import io.lodestone.api.ClusterId;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.Endpoint;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdClusterStatus;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/**
- * What the members of a cluster have answered. Immutable.
- *
- * @param answers the status of each member that has answered, by its id
- */
-record ClusterHealth(
-    List<Member> members,
-    Map<Long, StatusResponse> answers,
-    List<String> alarms,
-    Assessment ready) {
-  private static final Pattern ALARM = Pattern.compile("alarm:(\\w+)");
+/** What the members of a cluster have answered. Immutable. */
+record ClusterHealth(ClusterSurvey survey) {
 
   /** Asks every endpoint. Fails if none answers. */
   static ClusterHealth read(ClientOptions options) {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      List<Member> members = cluster.memberList();
-      Map<Long, StatusResponse> answers = new HashMap<>();
-      List<String> failures = new ArrayList<>();
-      for (Endpoint endpoint : cluster.endpoints()) {
-        try {
-          StatusResponse status = cluster.status(endpoint);
-          answers.put(status.getHeader().getMemberId(), status);
-        } catch (LodestoneException e) {
-          failures.add(e.getMessage());
-        }
-      }
-      List<String> alarms =
-          answers.values().stream()
-              .flatMap(status -> status.getErrorsList().stream())
-              .flatMap(error -> ALARM.matcher(error).results())
-              .map(alarm -> alarm.group(1))
-              .distinct()
-              .sorted()
-              .toList();
-      return new ClusterHealth(
-          members, answers, alarms, assess(answers.values(), alarms, failures));
+      return new ClusterHealth(ClusterSurvey.of(cluster));
     }
   }
 
-  private static Assessment assess(
-      Collection<StatusResponse> answers, List<String> alarms, List<String> failures) {
-    String silent = String.join("; ", failures);
-    if (answers.isEmpty()) {
+  private List<String> alarms() {
+    return survey.alarms().stream().map(one -> one.getAlarm().name()).distinct().sorted().toList();
+  }
+
+  Assessment ready() {
+    String silent =
+        survey.failures().values().stream()
+            .map(Exception::getMessage)
+            .collect(Collectors.joining("; "));
+    if (survey.answers().isEmpty()) {
       return Assessment.no("Unreachable", silent);
     }
-    if (answers.stream().allMatch(status -> status.getLeader() == 0)) {
+    if (survey.answers().stream().noneMatch(MemberStatus::hasLeader)) {
       return Assessment.no("NoLeader", "the cluster has no leader. " + silent);
     }
-    if (!alarms.isEmpty()) {
+    if (!alarms().isEmpty()) {
       return Assessment.no(
           "Alarm",
           "the cluster refuses writes because of "
-              + alarms
+              + alarms()
               + "; a migration raises CORRUPT on the side that it has left");
     }
-    return failures.isEmpty()
+    return survey.failures().isEmpty()
         ? Assessment.yes("Healthy", "all endpoints respond")
         : Assessment.no("Degraded", silent);
   }
 
   void showIn(EtcdClusterStatus status) {
-    Collection<StatusResponse> all = answers.values();
+    List<Member> members = survey.members();
+    List<StatusResponse> all = survey.answers().stream().map(MemberStatus::status).toList();
+    long ready = survey.answers().stream().map(MemberStatus::id).distinct().count();
     status.clusterId = all.stream().findAny().map(one -> ClusterId.of(one.getHeader()).toString());
-    status.readyMembers = Optional.of(answers.size() + "/" + members.size());
+    status.readyMembers = Optional.of(ready + "/" + members.size());
     status.leader =
         members.stream()
             .filter(member -> all.stream().anyMatch(one -> one.getLeader() == member.getID()))
@@ -95,7 +70,7 @@ record ClusterHealth(
             .reduce((one, other) -> one + "," + other);
     status.revision = all.stream().map(one -> one.getHeader().getRevision()).max(Long::compare);
     status.sizeBytes = all.stream().map(StatusResponse::getDbSize).max(Long::compare);
-    status.alarms = alarms;
+    status.alarms = alarms();
     status.members =
         members.stream()
             .sorted(Comparator.comparing(Member::getName))
@@ -105,7 +80,7 @@ record ClusterHealth(
                         member.getName(),
                         Long.toHexString(member.getID()),
                         member.getIsLearner(),
-                        answers.containsKey(member.getID()),
+                        survey.reaches(member.getID()),
                         List.copyOf(member.getPeerURLsList())))
             .toList();
   }

@@ -1,66 +1,64 @@
 package io.lodestone.operator.restore;
 
-import com.google.common.collect.Maps;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.readiness.Readiness;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterSurvey;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.UnavailableException;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ConditionException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * What the members of a StatefulSet say about their quorum. Immutable.
  *
- * @param revision the newest among members that know a leader; empty if none does
- * @param revisions those of the members that answered, by their ordinals
- * @param silent why members did not answer, by their ordinals
+ * @param byOrdinal the endpoint of each pod
  */
-record QuorumCheck(
-    Optional<Long> revision, Map<Integer, Long> revisions, Map<Integer, String> silent) {
+record QuorumCheck(List<Endpoint> byOrdinal, ClusterSurvey survey) {
 
   /** Asks every member. Fails if one refuses the question, as for a wrong password. */
   static QuorumCheck of(ClientOptions options) {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      Map<Integer, StatusResponse> answers = new TreeMap<>();
-      Map<Integer, String> silent = new TreeMap<>();
-      for (int ordinal = 0; ordinal < cluster.endpoints().size(); ordinal++) {
-        try {
-          answers.put(ordinal, cluster.status(cluster.endpoints().get(ordinal)));
-        } catch (LodestoneException e) {
-          if (!UnavailableException.isAbsence(e)) {
-            throw e;
-          }
-          silent.put(ordinal, String.valueOf(e.getMessage()));
-        }
-      }
       return new QuorumCheck(
-          answers.values().stream()
-              .filter(status -> status.getLeader() != 0)
-              .map(status -> status.getHeader().getRevision())
-              .max(Long::compare),
-          Map.copyOf(Maps.transformValues(answers, status -> status.getHeader().getRevision())),
-          silent);
+          cluster.endpoints(), ClusterSurvey.ofEndpoints(cluster).requireNoRefusal());
     }
+  }
+
+  /** The newest revision among members that know a leader; empty if none does. */
+  Optional<Long> revision() {
+    return survey.answers().stream()
+        .filter(MemberStatus::hasLeader)
+        .map(MemberStatus::revision)
+        .max(Long::compare);
+  }
+
+  /** The revisions of the members that have answered, by their ordinals. */
+  Map<Integer, Long> revisions() {
+    Map<Integer, Long> revisions = new TreeMap<>();
+    survey
+        .answers()
+        .forEach(one -> revisions.put(byOrdinal.indexOf(one.endpoint()), one.revision()));
+    return revisions;
   }
 
   /** Whether the cluster works, and has at least this revision. */
   boolean serves(long point) {
-    return revision.filter(newest -> newest >= point).isPresent();
+    return revision().filter(newest -> newest >= point).isPresent();
   }
 
   /** A release that was just installed is at revision 1. Any other may be the wrong cluster. */
   Assessment assessEmptiness() {
-    return revision
+    return revision()
         .filter(newest -> newest > 1)
         .map(
             newest ->
@@ -78,9 +76,11 @@ record QuorumCheck(
             .map(pod -> pod.getMetadata().getName())
             .collect(Collectors.toSet());
     List<String> reasons =
-        silent.entrySet().stream()
-            .filter(member -> ready.contains(members.name(member.getKey())))
-            .map(Map.Entry::getValue)
+        IntStream.range(0, byOrdinal.size())
+            .filter(ordinal -> ready.contains(members.name(ordinal)))
+            .mapToObj(ordinal -> survey.failures().get(byOrdinal.get(ordinal)))
+            .filter(Objects::nonNull)
+            .map(Exception::getMessage)
             .toList();
     if (2 * reasons.size() > members.replicas()) {
       throw new ConditionException(

@@ -3,9 +3,7 @@ package io.lodestone.restore.member;
 import com.google.common.base.Stopwatch;
 import io.lodestone.api.ClusterId;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmType;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -152,7 +150,7 @@ final class EtcdMembership implements Membership {
                         .map(voter -> voters.status(voter).getDbSize())
                         .max(Long::compare));
     Optional<BackendQuota.Shortage> shortage = quota.shortage("the rejoined member", bytes);
-    if (quota.known() && quota.isExceededBy(bytes) && !hasAlarm(AlarmType.NOSPACE)) {
+    if (quota.known() && quota.isExceededBy(bytes) && voters.alarms(AlarmType.NOSPACE).isEmpty()) {
       throw new LodestoneException(
           shortage.orElseThrow().text(),
           "nothing was changed; give this member " + shortage.get().flag() + " or more first");
@@ -162,15 +160,7 @@ final class EtcdMembership implements Membership {
 
   @Override
   public boolean hasCorruptAlarm() {
-    return hasAlarm(AlarmType.CORRUPT);
-  }
-
-  private boolean hasAlarm(AlarmType type) {
-    return voters
-        .read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
-        .getAlarmsList()
-        .stream()
-        .anyMatch(alarm -> alarm.getAlarm() == type);
+    return !voters.alarms(AlarmType.CORRUPT).isEmpty();
   }
 
   @Override

@@ -7,10 +7,7 @@ import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
 import io.lodestone.api.etcdserverpb.AlarmMember;
-import io.lodestone.api.etcdserverpb.AlarmRequest;
-import io.lodestone.api.etcdserverpb.AlarmResponse;
 import io.lodestone.api.etcdserverpb.AlarmType;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterStatus;
@@ -87,13 +84,7 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
     public Integer act(Alarms plan, Consent consent) {
       connection.require(plan.cluster());
       for (AlarmMember member : plan.raised()) {
-        AlarmRequest clear =
-            AlarmRequest.newBuilder()
-                .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                .setMemberID(member.getMemberID())
-                .setAlarm(member.getAlarm())
-                .build();
-        AlarmResponse unused = connection.write(MaintenanceGrpc.getAlarmMethod(), clear);
+        connection.disarm(member.getMemberID(), member.getAlarm());
       }
       return plan.raised().size();
     }
@@ -110,8 +101,7 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
     }
 
     private List<AlarmMember> raised() {
-      AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
-      return connection.read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
+      return connection.alarms().stream()
           .filter(member -> member.getAlarm().name().equals(alarm))
           .toList();
     }

@@ -6,6 +6,7 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -15,6 +16,7 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.MetricsScraper;
 import io.lodestone.console.config.ClusterConfig;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
@@ -26,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -181,7 +182,13 @@ final class MemberProbe {
         answer.getDbSize(),
         answer.getDbSizeInUse(),
         answer.getDbSizeQuota() > 0 ? answer.getDbSizeQuota() : quotaBytes,
-        alarms(answer),
+        new MemberStatus(endpoint, answer)
+            .alarms().stream()
+                .map(AlarmMember::getAlarm)
+                .distinct()
+                .sorted()
+                .map(AlarmType::name)
+                .toList(),
         Optional.empty());
   }
 
@@ -196,17 +203,5 @@ final class MemberProbe {
       return MemberState.LEARNER;
     }
     return leads() ? MemberState.LEADER : MemberState.FOLLOWER;
-  }
-
-  /**
-   * A status lists the whole cluster's alarms among its errors, which saves a request through Raft.
-   */
-  private static List<String> alarms(StatusResponse answer) {
-    return Stream.of(AlarmType.NOSPACE, AlarmType.CORRUPT)
-        .map(AlarmType::name)
-        .filter(
-            alarm ->
-                answer.getErrorsList().stream().anyMatch(error -> error.contains("alarm:" + alarm)))
-        .toList();
   }
 }

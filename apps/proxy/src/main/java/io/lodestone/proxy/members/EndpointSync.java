@@ -4,6 +4,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.api.etcdserverpb.MemberListResponse;
+import io.lodestone.client.AdvertisedUrls;
 import io.lodestone.client.Endpoint;
 import io.lodestone.proxy.upstream.Upstream;
 import java.util.List;
@@ -46,9 +47,7 @@ public final class EndpointSync {
     List<Endpoint> listed =
         list.getMembersList().stream()
             .filter(member -> !member.getIsLearner())
-            .flatMap(member -> member.getClientURLsList().stream())
-            .filter(url -> url.startsWith("http"))
-            .map(Endpoint::parse)
+            .flatMap(member -> AdvertisedUrls.parse(member.getClientURLsList()).stream())
             .toList();
     if (upstream.endpoints().equals(before)
         && !listed.isEmpty()

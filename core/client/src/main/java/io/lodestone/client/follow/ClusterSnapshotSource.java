@@ -1,10 +1,11 @@
 package io.lodestone.client.follow;
 
+import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.StatusResponse;
-import io.lodestone.client.Endpoint;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.SnapshotDecoder;
 import io.lodestone.client.SnapshotDownload;
 import io.lodestone.client.UnavailableException;
@@ -69,35 +70,18 @@ public final class ClusterSnapshotSource implements RevisionSource {
     return openAtBase(Reason.REQUESTED);
   }
 
-  private record Candidate(Endpoint endpoint, StatusResponse status) {
-    long revision() {
-      return status.getHeader().getRevision();
-    }
-
-    /** Whether the member is the leader, which has enough other work. */
-    boolean leads() {
-      return status.getLeader() == status.getHeader().getMemberId();
-    }
-  }
-
-  private List<Candidate> newestFirst() {
+  private List<MemberStatus> newestFirst() {
     OptionalLong head = head();
-    List<Candidate> candidates = new ArrayList<>();
-    Optional<LodestoneException> failure = Optional.empty();
-    for (Endpoint endpoint : connection.endpoints()) {
-      try {
-        candidates.add(new Candidate(endpoint, connection.status(endpoint)));
-      } catch (LodestoneException e) {
-        failure = Optional.of(e);
-      }
-    }
+    ClusterSurvey survey = ClusterSurvey.ofEndpoints(connection);
+    List<MemberStatus> candidates = new ArrayList<>(survey.answers());
     if (candidates.isEmpty()) {
-      throw failure.orElseThrow();
+      throw Iterables.getLast(survey.failures().values());
     }
+    // The leader has enough other work.
     candidates.sort(
-        Comparator.comparing((Candidate one) -> one.revision() < head.orElse(Long.MAX_VALUE))
+        Comparator.comparing((MemberStatus one) -> one.revision() < head.orElse(Long.MAX_VALUE))
             .thenComparing(one -> head.isPresent() && one.leads())
-            .thenComparing(Candidate::revision, Comparator.reverseOrder()));
+            .thenComparing(MemberStatus::revision, Comparator.reverseOrder()));
     if (head.isEmpty()) {
       log.atWarn()
           .addKeyValue("member", candidates.get(0).endpoint())
@@ -108,9 +92,9 @@ public final class ClusterSnapshotSource implements RevisionSource {
   }
 
   /** After a failure, a shared endpoint may lead to another member. */
-  private Candidate askAgain(Candidate earlier) {
+  private MemberStatus askAgain(MemberStatus earlier) {
     try {
-      return new Candidate(earlier.endpoint(), connection.status(earlier.endpoint()));
+      return new MemberStatus(earlier.endpoint(), connection.status(earlier.endpoint()));
     } catch (LodestoneException e) {
       return earlier; // The download reports the failure, and counts it as an attempt.
     }
@@ -131,13 +115,13 @@ public final class ClusterSnapshotSource implements RevisionSource {
   /** Confined to the reader's thread, except for {@link #close}. */
   private final class Stream implements RevisionStream {
     private final Reason reason;
-    private final List<Candidate> candidates;
+    private final List<MemberStatus> candidates;
     private final ScratchDirectory scratch;
     private volatile SnapshotDelivery base;
     private volatile Thread capture;
     private int attempts;
 
-    Stream(Reason reason, List<Candidate> candidates) throws IOException {
+    Stream(Reason reason, List<MemberStatus> candidates) throws IOException {
       this.reason = reason;
       this.candidates = candidates;
       this.scratch = ScratchDirectory.create(options.spoolDirectory(), "snapshot");
@@ -145,7 +129,7 @@ public final class ClusterSnapshotSource implements RevisionSource {
     }
 
     private void begin() {
-      Candidate from =
+      MemberStatus from =
           attempts == 0
               ? candidates.get(0)
               : askAgain(candidates.get(attempts % candidates.size()));

@@ -1,8 +1,10 @@
 package io.lodestone.inspect.space;
 
+import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
+import io.lodestone.client.MemberStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,6 +23,17 @@ public record MemberSpace(
     long sizeBytes,
     long inUseBytes,
     Optional<Long> quotaBytes) {
+
+  static MemberSpace of(MemberStatus voter, Optional<Long> quotaBytes) {
+    return new MemberSpace(
+            voter.id(), nameOf(voter.id(), voter.name()), voter.endpoint(), false, 0, 0, quotaBytes)
+        .with(voter.status());
+  }
+
+  /** A member that has never started has no name. */
+  static String nameOf(long id, String name) {
+    return name.isEmpty() ? Long.toHexString(id) : KeyText.visible(name);
+  }
 
   /** Whether the database has reached this share of the quota; false if that is not known. */
   boolean isAbove(int percent) {

@@ -8,13 +8,14 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Operation;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.etcdserverpb.AlarmMember;
-import io.lodestone.api.etcdserverpb.AlarmRequest;
-import io.lodestone.api.etcdserverpb.AlarmResponse;
 import io.lodestone.api.etcdserverpb.AlarmType;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberQuota;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.notes.ConfiguredCluster;
 import io.lodestone.repository.owner.Ownership;
@@ -28,6 +29,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Gives a cluster room below its quota, and takes it out of the NOSPACE alarm. No current key is
@@ -138,9 +140,8 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
    */
   public boolean isAbove(int percent) {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      return !alarms(cluster, AlarmType.NOSPACE).isEmpty()
-          || MemberSpace.anyAbove(
-              new MemberSurvey(cluster, fallbackQuotaBytes).answering(), percent);
+      return !cluster.alarms(AlarmType.NOSPACE).isEmpty()
+          || MemberSpace.anyAbove(spaceOf(cluster, answering(cluster)), percent);
     }
   }
 
@@ -148,9 +149,9 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
   @Override
   public ReclaimPlan plan() throws IOException, InterruptedException {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      MemberSurvey survey = new MemberSurvey(cluster, fallbackQuotaBytes);
-      List<MemberSpace> members = survey.all();
-      if (!alarms(cluster, AlarmType.CORRUPT).isEmpty()) {
+      ClusterSurvey survey = allVoters(cluster);
+      List<MemberSpace> members = spaceOf(cluster, survey);
+      if (!cluster.alarms(AlarmType.CORRUPT).isEmpty()) {
         throw new LodestoneException(
             "the cluster has a CORRUPT alarm, and refuses to compact",
             "compare its members first; a migration also raises this alarm to fence its source");
@@ -158,7 +159,7 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
       Optional<Long> backedUp = backupEnd(cluster);
       long current = cluster.revision();
       long compacted = Math.max(1, new CompactionProbe(cluster).compactRevision());
-      boolean noSpace = !alarms(cluster, AlarmType.NOSPACE).isEmpty();
+      boolean noSpace = !cluster.alarms(AlarmType.NOSPACE).isEmpty();
       boolean spaceIsShort =
           noSpace || members.stream().anyMatch(member -> member.isAbove(NEARLY_FULL_PERCENT));
       long at = Math.min(history.start(current, spaceIsShort), backedUp.orElse(current));
@@ -171,7 +172,10 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
           at > compacted ? Optional.of(at) : Optional.empty(),
           backedUp,
           members,
-          survey.learners(),
+          survey.members().stream()
+              .filter(Member::getIsLearner)
+              .map(one -> MemberSpace.nameOf(one.getID(), one.getName()))
+              .toList(),
           noSpace,
           needed,
           needed && ignoresBackup && at > compacted ? List.of(gap(at)) : List.of());
@@ -233,7 +237,7 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
       return List.of();
     }
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      if (alarms(cluster, AlarmType.NOSPACE).isEmpty()) {
+      if (cluster.alarms(AlarmType.NOSPACE).isEmpty()) {
         return List.of();
       }
     }
@@ -250,10 +254,51 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
    */
   public List<MemberSpace> defragment() throws InterruptedException {
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
-      List<MemberSpace> members = new MemberSurvey(cluster, fallbackQuotaBytes).named();
+      List<MemberSpace> members = spaceOf(cluster, ClusterSurvey.of(cluster).requireAll());
       members.forEach(member -> cluster.expectMember(member.endpoint(), member.id()));
       return new RollingDefragmentation(options, cluster, members, progress).defragment();
     }
+  }
+
+  /** Fails unless a voter answers at an endpoint. */
+  private static ClusterSurvey answering(EtcdConnection cluster) {
+    ClusterSurvey survey = ClusterSurvey.of(cluster).requireNoRefusal();
+    return survey.reachable().isEmpty() ? survey.requireAll() : survey;
+  }
+
+  /** Fails unless every voter answers, at an endpoint or at a URL that it advertises. */
+  private ClusterSurvey allVoters(EtcdConnection cluster) {
+    ClusterSurvey survey =
+        ClusterSurvey.of(cluster)
+            .requireNoRefusal()
+            .withAdvertisedUrls(cluster, options.callTimeout());
+    if (survey.unreachable().isEmpty()) {
+      return survey;
+    }
+    Member silent = survey.unreachable().get(0);
+    throw new LodestoneException(
+            "member "
+                + MemberSpace.nameOf(silent.getID(), silent.getName())
+                + " does not report its status, so it is not safe to pause another member"
+                + survey.failures().values().stream()
+                    .map(e -> "; " + e.getMessage())
+                    .collect(Collectors.joining()),
+            "start it or remove it from the cluster; if it is running, provide the endpoints"
+                + " of all members, and a user with the root role")
+        .remediedBy(ReclaimRemedy.NAME_ENDPOINTS);
+  }
+
+  /** The voters that have answered, the leader last. */
+  private List<MemberSpace> spaceOf(EtcdConnection cluster, ClusterSurvey survey) {
+    return survey.reachable().stream()
+        .sorted(Comparator.comparing(MemberStatus::leads))
+        .map(
+            voter ->
+                MemberSpace.of(
+                    voter,
+                    MemberQuota.of(cluster, voter.endpoint(), voter.status())
+                        .or(() -> fallbackQuotaBytes)))
+        .toList();
   }
 
   /** The last revision that all known backups have. */
@@ -311,27 +356,11 @@ public final class Reclaim implements Operation<ReclaimPlan, ReclaimResult> {
   }
 
   private static boolean disarm(EtcdConnection cluster, Consumer<String> progress) {
-    List<AlarmMember> raised = alarms(cluster, AlarmType.NOSPACE);
+    List<AlarmMember> raised = cluster.alarms(AlarmType.NOSPACE);
     if (!raised.isEmpty()) {
       progress.accept("disarming NOSPACE");
     }
-    for (AlarmMember alarm : raised) {
-      AlarmRequest clear =
-          AlarmRequest.newBuilder()
-              .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-              .setMemberID(alarm.getMemberID())
-              .setAlarm(AlarmType.NOSPACE)
-              .build();
-      // Clearing an alarm twice is harmless, so the request may be repeated like a read.
-      AlarmResponse unused = cluster.read(MaintenanceGrpc.getAlarmMethod(), clear);
-    }
+    raised.forEach(alarm -> cluster.disarm(alarm.getMemberID(), AlarmType.NOSPACE));
     return !raised.isEmpty();
-  }
-
-  private static List<AlarmMember> alarms(EtcdConnection cluster, AlarmType type) {
-    AlarmRequest all = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
-    return cluster.read(MaintenanceGrpc.getAlarmMethod(), all).getAlarmsList().stream()
-        .filter(alarm -> alarm.getAlarm() == type)
-        .toList();
   }
 }

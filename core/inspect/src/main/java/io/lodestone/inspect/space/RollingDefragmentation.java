@@ -10,8 +10,8 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
 import io.lodestone.api.etcdserverpb.MoveLeaderResponse;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.MemberLocator;
 import io.lodestone.client.UnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,7 +145,7 @@ final class RollingDefragmentation {
               + member.name()
               + " is unhealthy, so it is not safe to pause another member: "
               + e.getMessage(),
-          e.hint().equals(MemberLocator.USE_OWN_ENDPOINTS)
+          e.hint().equals(ClusterSurvey.USE_OWN_ENDPOINTS)
               ? e.hint()
               : "repair the cluster, then run this again",
           e);
