@@ -7,6 +7,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
+import io.lodestone.client.members.MemberCalls;
+import io.lodestone.client.members.RemoteMemberCalls;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.etcdfile.member.MemberSpec;

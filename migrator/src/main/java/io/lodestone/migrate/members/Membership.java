@@ -7,6 +7,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.client.members.MemberCalls;
 import io.lodestone.concurrent.Deadline;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.etcdfile.member.MemberSpec;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate.members;
+package io.lodestone.client.members;
 
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
