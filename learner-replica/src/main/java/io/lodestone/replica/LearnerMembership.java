@@ -4,17 +4,17 @@ import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
-import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.api.etcdserverpb.MemberAddRequest;
-import io.lodestone.api.etcdserverpb.MemberRemoveRequest;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.members.MemberChanges;
+import io.lodestone.client.members.MemberRetry;
 import io.lodestone.peer.PeerClient;
 import io.lodestone.peer.PeerIdentity;
 import io.lodestone.peer.PeerVersion;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,10 +28,18 @@ final class LearnerMembership {
   private static final Logger LOG = LoggerFactory.getLogger(LearnerMembership.class);
   private static final int ATTEMPTS = 60;
 
+  /**
+   * A cluster accepts no new member in its first seconds, or while its members are not connected.
+   */
+  private static final MemberRetry RETRY =
+      MemberRetry.within(
+          Duration.ofMinutes(1), "check that all members run, then start the replica again");
+
   /** Versions that would take a learner for a member that votes. */
   private static final Pattern BEFORE_LEARNERS = Pattern.compile("3\\.[0-3]\\..*");
 
   private final EtcdConnection source;
+  private final MemberChanges changes;
   private final ReplicaDirectory directory;
   private final PeerClient client;
   private final List<String> peerUrls;
@@ -43,6 +51,7 @@ final class LearnerMembership {
   LearnerMembership(
       EtcdConnection source, ReplicaDirectory directory, PeerClient client, List<URI> peerUrls) {
     this.source = source;
+    this.changes = MemberChanges.of(source);
     this.directory = directory;
     this.client = client;
     this.peerUrls = peerUrls.stream().map(URI::toString).toList();
@@ -57,7 +66,8 @@ final class LearnerMembership {
     Optional<Member> known = directory.member();
     if (known.isPresent() && hasMoved(known.get())) {
       // Not MemberUpdate: etcd before 3.5.31 and 3.6.12 then lists a learner as one that votes.
-      remove(source, known.get().getID());
+      long old = known.get().getID();
+      RETRY.run("removing the former member", () -> changes.remove(old));
       known = Optional.empty();
     }
     long id = known.isPresent() ? known.get().getID() : added();
@@ -80,40 +90,8 @@ final class LearnerMembership {
     return member.getPeerURLsList().stream().anyMatch(peerUrls::contains);
   }
 
-  /**
-   * Adds the replica, and tries for a while: a cluster accepts no new member in its first seconds,
-   * or while its members are not connected.
-   */
+  /** Adds the replica, unless it is a learner already. */
   private long added() throws InterruptedException {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return addedOnce();
-      } catch (StoreException e) {
-        if (e.code() == ErrorCode.TOO_MANY_LEARNERS) {
-          throw new LodestoneException(
-                  "the cluster has a learner already, and takes no second one",
-                  "follow with a watch, which has no such limit",
-                  e)
-              .remediedBy(ReplicaRemedy.WATCH_MODE);
-        }
-        if (!isPassing(e.code()) || attempt == ATTEMPTS) {
-          throw e;
-        }
-      }
-      TimeUnit.SECONDS.sleep(1);
-    }
-  }
-
-  /**
-   * Whether a later attempt may succeed. A member's id is computed from its peer URLs and the
-   * second in which it is added. So a member that was removed and is added again within the same
-   * second has the id of a removed one.
-   */
-  private static boolean isPassing(ErrorCode code) {
-    return code.isTransient() || code == ErrorCode.MEMBER_NOT_FOUND;
-  }
-
-  private long addedOnce() throws InterruptedException {
     List<Member> members = members();
     Optional<Member> same = members.stream().filter(this::isAtOurUrls).findFirst();
     if (same.isEmpty()) {
@@ -129,6 +107,29 @@ final class LearnerMembership {
           "name other --initial-advertise-peer-urls");
     }
     return same.get().getID();
+  }
+
+  private long add() throws InterruptedException {
+    try {
+      long id =
+          RETRY
+              .until("joining the cluster", () -> Optional.of(changes.addLearner(peerUrls)))
+              .getID();
+      LOG.atInfo()
+          .addKeyValue("member-id", Long.toHexString(id))
+          .addKeyValue("peer-urls", peerUrls)
+          .log("joined the cluster as a learner");
+      return id;
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.TOO_MANY_LEARNERS) {
+        throw e;
+      }
+      throw new LodestoneException(
+              "the cluster has a learner already, and takes no second one",
+              "follow with a watch, which has no such limit",
+              e)
+          .remediedBy(ReplicaRemedy.WATCH_MODE);
+    }
   }
 
   /** All of the source's members. */
@@ -196,34 +197,11 @@ final class LearnerMembership {
         "check that the members' peer URLs answer /version here, then start the replica again");
   }
 
-  private long add() {
-    MemberAddRequest request =
-        MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build();
-    long id = source.write(ClusterGrpc.getMemberAddMethod(), request).getMember().getID();
-    LOG.atInfo()
-        .addKeyValue("member-id", Long.toHexString(id))
-        .addKeyValue("peer-urls", peerUrls)
-        .log("joined the cluster as a learner");
-    return id;
-  }
-
-  /** Removes the member {@code id} from the cluster. Does nothing if it was removed before. */
-  static void remove(EtcdConnection source, long id) {
-    try {
-      source.write(
-          ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(id).build());
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.MEMBER_NOT_FOUND) {
-        throw e;
-      }
-    }
-  }
-
   /** Removes this replica from the cluster, and tries until that succeeds. */
   void removeUs(long id) throws InterruptedException {
     while (true) {
       try {
-        remove(source, id);
+        changes.remove(id);
         return;
       } catch (LodestoneException e) {
         LOG.atWarn().setCause(e).log("the cluster does not remove this replica yet");

@@ -7,6 +7,7 @@ import io.lodestone.api.Plan;
 import io.lodestone.api.Shortfall;
 import io.lodestone.api.Target;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.members.MemberChanges;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ public record LearnerRemoval(EtcdConnection source, Path dataDir)
   @Override
   public Long act(Planned plan, Consent consent) throws IOException {
     source.require(plan.cluster());
-    LearnerMembership.remove(source, plan.memberId());
+    MemberChanges.of(source).remove(plan.memberId());
     ReplicaDirectory.removeMember(dataDir, plan.cluster().id());
     return plan.memberId();
   }

@@ -32,6 +32,7 @@ import io.lodestone.api.etcdserverpb.RequestHeader;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.client.members.MemberChanges;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
@@ -487,7 +488,7 @@ final class LearnerTest {
       put(source, "k", "v");
       try (RunningReplica replica = learn(cluster)) {
         replica.awaitRevision(source.revision());
-        LearnerMembership.remove(source, learner(source));
+        MemberChanges.of(source).remove(learner(source));
         assertThat(replica.failure()).hasMessageContaining("the cluster has removed this replica");
       }
       try (RunningReplica replica = learn(cluster)) {
@@ -518,7 +519,7 @@ final class LearnerTest {
         replica.awaitRevision(source.revision());
       }
       if (brokenOff) {
-        LearnerMembership.remove(source, learner(source));
+        MemberChanges.of(source).remove(learner(source));
       }
       put(source, "k", "later");
       int elsewhere = FreePorts.take();

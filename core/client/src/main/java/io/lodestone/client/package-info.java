@@ -25,7 +25,8 @@
  * goes on.
  *
  * <p>Subpackages: {@code follow} has the sources and those threads, {@code spool} that queue,
- * {@code transport} the additions to gRPC, and {@code tree} lists keys as folders.
+ * {@code transport} the additions to gRPC, {@code members} changes the members, and {@code tree}
+ * lists keys as folders.
  *
  * <h2>Classes by job</h2>
  *

@@ -12,11 +12,9 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.api.etcdserverpb.MemberListResponse;
-import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
 import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -24,6 +22,7 @@ import io.lodestone.client.LeaseReader;
 import io.lodestone.client.MemberStatus;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.TlsOptions;
+import io.lodestone.client.members.RemoteMemberCalls;
 import io.lodestone.migrate.fence.AlarmFence;
 import java.time.Duration;
 import java.util.List;
@@ -195,10 +194,7 @@ public final class RemoteCluster implements Cluster {
     }
     try {
       LOG.atInfo().log("moving the leader, which renews the leases that have run out");
-      connection.ask(
-          leader.get().endpoint(),
-          MaintenanceGrpc.getMoveLeaderMethod(),
-          MoveLeaderRequest.newBuilder().setTargetID(successor.get().id()).build());
+      new RemoteMemberCalls(connection).moveLeader(leader.get().endpoint(), successor.get().id());
       return true;
     } catch (LodestoneException e) {
       LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot move the leader");

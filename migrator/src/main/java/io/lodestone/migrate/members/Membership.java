@@ -1,50 +1,37 @@
 package io.lodestone.migrate.members;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
-import io.lodestone.client.UnavailableException;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.members.MemberCalls;
-import io.lodestone.concurrent.Deadline;
+import io.lodestone.client.members.MemberChanges;
+import io.lodestone.client.members.MemberRetry;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds, promotes and removes the members of one cluster. A voter is added or removed only while all
- * voters that stay answer, so the cluster keeps every spare vote that it has; a removal may settle
- * for {@link Staying#MAJORITY}. Each step may be repeated. Confined to one thread.
+ * Decides when a migration may change the members of its cluster. A voter is added or removed only
+ * while all voters that stay answer, so the cluster keeps every spare vote that it has; a removal
+ * may settle for {@link Staying#MAJORITY}. Each step may be repeated. Confined to one thread.
  */
 final class Membership {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
-  private static final Duration PAUSE = Duration.ofMillis(200);
-
-  /** etcd says these for some seconds after a member has started or joined. */
-  private static final Set<ErrorCode> TOO_EARLY =
-      EnumSet.of(
-          ErrorCode.UNHEALTHY,
-          ErrorCode.NOT_ENOUGH_STARTED_MEMBERS,
-          ErrorCode.LEARNER_NOT_READY,
-          ErrorCode.NOT_LEADER);
 
   /** How many of the voters that stay must answer. */
   enum Staying {
@@ -53,9 +40,8 @@ final class Membership {
   }
 
   private final MemberCalls cluster;
-  private final Scheduler scheduler;
-  private final Duration timeout;
-  private final Runnable checkpoint;
+  private final MemberChanges changes;
+  private final MemberRetry retry;
   private final Consumer<String> waiting;
 
   /**
@@ -71,41 +57,15 @@ final class Membership {
       Consumer<String> waiting) {
     this.waiting = waiting;
     this.cluster = cluster;
-    this.scheduler = scheduler;
-    this.timeout = timeout;
-    this.checkpoint = checkpoint;
+    this.changes = new MemberChanges(cluster);
+    this.retry =
+        new MemberRetry(
+            scheduler, timeout, waiting.andThen(reason -> checkpoint.run()), Membership::timedOut);
   }
 
   /** All members, as a member knows them that is up to date. */
   public List<Member> list() throws InterruptedException {
-    return insist("listing the members", () -> Optional.of(current()));
-  }
-
-  private List<Member> current() {
-    for (Endpoint endpoint : cluster.endpoints()) {
-      if (isVoting(endpoint)) {
-        return cluster.list(endpoint);
-      }
-    }
-    throw new NotReadyException("no member answers with a quorum");
-  }
-
-  /** Whether the endpoint is that of a voter which is in touch with the leader. */
-  private boolean isVoting(Endpoint endpoint) {
-    return answers(
-        () -> !cluster.status(endpoint).getIsLearner() && cluster.revision(endpoint) > 0);
-  }
-
-  /** Returns false if the member is away. */
-  private static boolean answers(BooleanSupplier question) {
-    try {
-      return question.getAsBoolean();
-    } catch (LodestoneException e) {
-      if (UnavailableException.isAbsence(e)) {
-        return false;
-      }
-      throw e;
-    }
+    return insist("listing the members", () -> Optional.of(changes.list()));
   }
 
   /** The member that has this one's peer URLs. */
@@ -124,8 +84,8 @@ final class Membership {
     return insist(
         "adding " + spec.name(),
         () ->
-            withUrls(current(), spec)
-                .or(() -> Optional.of(cluster.addLearner(currentLeader(), spec.peerUrls()))));
+            withUrls(changes.list(), spec)
+                .or(() -> Optional.of(changes.addLearner(spec.peerUrls()))));
   }
 
   /** Makes a learner a voter. */
@@ -135,29 +95,22 @@ final class Membership {
         members -> members.stream().anyMatch(one -> one.getID() == id && !one.getIsLearner()),
         members -> {
           requireVoters(members, Set.of(), Staying.ALL);
-          requireAnswer(id);
-          cluster.promote(currentLeader(), id);
+          // etcd promotes a learner that has died with a complete log, which can cost the quorum.
+          if (!changes.survey().reaches(id)) {
+            throw MemberChanges.notReady("the learner does not answer");
+          }
+          changes.promote(id);
         });
-  }
-
-  /** etcd promotes a learner that has died with a complete log, which can cost the quorum. */
-  private void requireAnswer(long learner) {
-    if (cluster.endpoints().stream()
-        .noneMatch(
-            one -> answers(() -> cluster.status(one).getHeader().getMemberId() == learner))) {
-      throw new NotReadyException("the learner does not answer");
-    }
   }
 
   /** Waits until the cluster can do without these members. */
   void awaitRemovable(Set<Long> leaving, Staying needed) throws InterruptedException {
-    boolean unused =
-        insist(
-            "reaching the members that stay",
-            () -> {
-              requireVoters(current(), leaving, needed);
-              return Optional.of(true);
-            });
+    insist(
+        "reaching the members that stay",
+        () -> {
+          requireVoters(changes.list(), leaving, needed);
+          return Optional.of(true);
+        });
   }
 
   /** Removes these members one by one, each while a member that stays is the leader. */
@@ -169,11 +122,10 @@ final class Membership {
           "removing a member (" + left + " to go)",
           members -> members.stream().filter(leaves).count() < before,
           members -> {
-            Endpoint leader = leaderOutside(leaving);
-            Set<Long> running = requireVoters(members, leaving, needed);
+            leaderOutside(leaving);
+            List<Long> running = requireVoters(members, leaving, needed);
             // Those that are down go first, since the others' votes are then needed.
-            cluster.remove(
-                leader,
+            changes.remove(
                 members.stream()
                     .filter(leaves)
                     .map(Member::getID)
@@ -185,34 +137,33 @@ final class Membership {
 
   private void change(String what, Predicate<List<Member>> done, Consumer<List<Member>> request)
       throws InterruptedException {
-    boolean unused =
-        insist(
-            what,
-            () -> {
-              List<Member> members = current();
-              if (!done.test(members)) {
-                request.accept(members);
-                LOG.atInfo().addKeyValue("step", what).log("the members have changed");
-              }
-              return Optional.of(true);
-            });
+    insist(
+        what,
+        () -> {
+          List<Member> members = changes.list();
+          if (!done.test(members)) {
+            request.accept(members);
+            LOG.atInfo().addKeyValue("step", what).log("the members have changed");
+          }
+          return Optional.of(true);
+        });
   }
 
   /** Returns the ids of all voters that answer. */
   @CanIgnoreReturnValue
-  private Set<Long> requireVoters(List<Member> members, Set<Long> leaving, Staying needed) {
-    Set<Long> running = voters().keySet();
+  private List<Long> requireVoters(List<Member> members, Set<Long> leaving, Staying needed) {
+    List<Long> running = changes.servingVoters();
     List<Member> staying =
         members.stream()
             .filter(one -> !one.getIsLearner() && !leaving.contains(one.getID()))
             .toList();
     if (staying.isEmpty()) {
-      throw new NotReadyException("no voter would be left");
+      throw MemberChanges.notReady("no voter would be left");
     }
     List<Member> down = staying.stream().filter(one -> !running.contains(one.getID())).toList();
     if (down.size() > (needed == Staying.ALL ? 0 : (staying.size() - 1) / 2)) {
       Member member = down.get(0);
-      throw new NotReadyException(
+      throw MemberChanges.notReady(
           "member "
               + member.getName()
               + " ("
@@ -224,105 +175,57 @@ final class Membership {
 
   /** Returns those of these members that do not answer, with or without a leader. */
   Set<Long> silent(Set<Long> ids) {
-    Set<Long> silent = new HashSet<>(ids);
-    for (Endpoint endpoint : cluster.endpoints()) {
-      boolean unused =
-          answers(() -> silent.remove(cluster.status(endpoint).getHeader().getMemberId()));
-    }
-    return silent;
-  }
-
-  /** The endpoints of the voters that answer, by their ids. */
-  private Map<Long, Endpoint> voters() {
-    Map<Long, Endpoint> found = new LinkedHashMap<>();
-    cluster.endpoints().stream()
-        .filter(this::isVoting)
-        .forEach(
-            endpoint -> found.put(cluster.status(endpoint).getHeader().getMemberId(), endpoint));
-    return found;
+    ClusterSurvey survey = changes.survey();
+    return ids.stream().filter(id -> !survey.reaches(id)).collect(Collectors.toSet());
   }
 
   /** The cluster's newest revision. */
   public long revision() throws InterruptedException {
-    return insist("reading the revision", () -> Optional.of(cluster.revision(currentLeader())));
+    return insist(
+        "reading the revision", () -> Optional.of(cluster.revision(changes.leader().endpoint())));
   }
 
   /** The endpoint of the leader. */
   public Endpoint leader() throws InterruptedException {
-    return insist("finding the leader", () -> Optional.of(currentLeader()));
-  }
-
-  private Endpoint currentLeader() {
-    return voters().entrySet().stream()
-        .filter(voter -> cluster.status(voter.getValue()).getLeader() == voter.getKey())
-        .map(Map.Entry::getValue)
-        .findFirst()
-        .orElseThrow(() -> new NotReadyException("the cluster has no leader"));
+    return insist("finding the leader", () -> Optional.of(changes.leader().endpoint()));
   }
 
   /** Lets a voter lead that is not among {@code leaving}. */
   void moveLeaderOff(Set<Long> leaving) throws InterruptedException {
-    Endpoint unused = insist("moving the leader", () -> Optional.of(leaderOutside(leaving)));
+    insist("moving the leader", () -> Optional.of(leaderOutside(leaving)));
   }
 
   /** Returns the leader if it stays. Otherwise moves the leadership, and asks for another try. */
+  @CanIgnoreReturnValue
   private Endpoint leaderOutside(Set<Long> leaving) {
-    Endpoint leader = currentLeader();
-    if (!leaving.contains(cluster.status(leader).getHeader().getMemberId())) {
-      return leader;
+    MemberStatus leader = changes.leader();
+    if (!leaving.contains(leader.id())) {
+      return leader.endpoint();
     }
     // Writers wait until the successor has the whole log. Each candidate has just served a
     // linearizable read, so it has caught up.
     long successor =
-        voters().keySet().stream()
+        changes.servingVoters().stream()
             .filter(id -> !leaving.contains(id))
             .reduce((earlier, later) -> later)
-            .orElseThrow(() -> new NotReadyException("none of the members that stay answers"));
-    cluster.moveLeader(leader, successor);
-    throw new NotReadyException("the leader has just moved");
+            .orElseThrow(() -> MemberChanges.notReady("none of the members that stay answers"));
+    cluster.moveLeader(leader.endpoint(), successor);
+    throw MemberChanges.notReady("the leader has just moved");
   }
 
   /**
    * Repeats {@code attempt} while it has no result, a member is away, or etcd finds it too early.
    */
+  @CanIgnoreReturnValue
   <T> T insist(String what, Supplier<Optional<T>> attempt) throws InterruptedException {
-    Deadline deadline = scheduler.deadlineAfter(timeout);
-    String reason = "it has not completed yet";
     waiting.accept(what);
-    do {
-      try {
-        Optional<T> result = attempt.get();
-        if (result.isPresent()) {
-          return result.get();
-        }
-      } catch (LodestoneException e) {
-        if (!passes(e)) {
-          throw e;
-        }
-        reason = String.valueOf(e.getMessage());
-      }
-      waiting.accept(what + ": " + reason);
-      checkpoint.run();
-      scheduler.sleep(PAUSE);
-    } while (!deadline.hasPassed());
-    throw new LodestoneException(
-            what + " did not succeed within " + timeout.toSeconds() + " s: " + reason,
+    return retry.until(what, attempt::get);
+  }
+
+  private static LodestoneException timedOut(String message) {
+    return new LodestoneException(
+            message,
             "check that every member is running, then resume the migration; remove one that is gone for good with etcdctl")
         .remediedBy(MigrationRemedy.RUN);
-  }
-
-  private static boolean passes(LodestoneException failure) {
-    return failure instanceof NotReadyException
-        || UnavailableException.isAbsence(failure)
-        || (failure instanceof StoreException refused && TOO_EARLY.contains(refused.code()));
-  }
-
-  /** A reason to wait before the next step. */
-  private static final class NotReadyException extends LodestoneException {
-    private static final long serialVersionUID = 1L;
-
-    NotReadyException(String message) {
-      super(message, "check the members");
-    }
   }
 }

@@ -170,6 +170,11 @@ final class SimulatedMembers implements MemberCalls {
   }
 
   @Override
+  public Member addVoter(Endpoint leader, List<String> peerUrls) {
+    throw new AssertionError("a migration adds only learners");
+  }
+
+  @Override
   public void promote(Endpoint endpoint, long id) {
     reachQuorum(endpoint);
     String name = nameOf(id);

@@ -7,11 +7,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.api.etcdserverpb.MemberAddRequest;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
-import io.lodestone.api.etcdserverpb.MemberPromoteRequest;
-import io.lodestone.api.etcdserverpb.MemberRemoveRequest;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.members.MemberChanges;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.access.References;
@@ -84,7 +82,7 @@ final class StoreMembership {
       } catch (LodestoneException e) {
         return withoutQuorum(e);
       }
-      return change(cluster, members, spare);
+      return change(MemberChanges.of(cluster), members, spare);
     }
   }
 
@@ -113,7 +111,7 @@ final class StoreMembership {
   }
 
   private Assessment change(
-      EtcdConnection cluster, List<Member> members, Optional<PersistentVolumeClaim> spare) {
+      MemberChanges cluster, List<Member> members, Optional<PersistentVolumeClaim> spare) {
     int replicas = pods.replicas();
     if (IntStream.range(replicas, MemberPods.MAX_MEMBERS)
         .anyMatch(ordinal -> member(members, ordinal).isPresent())) {
@@ -143,7 +141,7 @@ final class StoreMembership {
       return joining.get();
     }
     if (replicas > wanted) {
-      remove(cluster, last.orElseThrow());
+      cluster.remove(last.orElseThrow().getID());
       return scaleTo(replicas - 1);
     }
     return replicas < wanted
@@ -152,7 +150,7 @@ final class StoreMembership {
   }
 
   /** Brings the first {@code count} pods closer to being voters; empty if they all are. */
-  private Optional<Assessment> join(EtcdConnection cluster, List<Member> members, int count) {
+  private Optional<Assessment> join(MemberChanges cluster, List<Member> members, int count) {
     List<Optional<StorePod>> all = IntStream.range(0, pods.replicas()).mapToObj(this::pod).toList();
     // A cluster takes no new member while it waits for lost ones.
     for (int ordinal = 0; ordinal < all.size(); ordinal++) {
@@ -160,7 +158,7 @@ final class StoreMembership {
           member(members, ordinal)
               .filter(member -> !member.getIsLearner() || member.getClientURLsCount() > 0);
       if (started.isPresent() && all.get(ordinal).filter(StorePod::awaitsAdmission).isPresent()) {
-        remove(cluster, started.get());
+        cluster.remove(started.get().getID());
         return Optional.of(
             Assessment.no(
                 "VolumeLost", "replacing " + pods.name(ordinal) + ", whose volume is empty"));
@@ -176,17 +174,12 @@ final class StoreMembership {
   }
 
   private Assessment advance(
-      EtcdConnection cluster, List<Member> members, int ordinal, Optional<StorePod> pod) {
+      MemberChanges cluster, List<Member> members, int ordinal, Optional<StorePod> pod) {
     String name = pods.name(ordinal);
     Optional<Member> learner = member(members, ordinal);
     if (pod.filter(StorePod::awaitsAdmission).isPresent()) {
       if (learner.isEmpty()) {
-        cluster.write(
-            ClusterGrpc.getMemberAddMethod(),
-            MemberAddRequest.newBuilder()
-                .addPeerURLs(pods.peerUrl(ordinal))
-                .setIsLearner(true)
-                .build());
+        Member unused = cluster.addLearner(List.of(pods.peerUrl(ordinal)));
       }
       pod.get()
           .admit(
@@ -206,16 +199,8 @@ final class StoreMembership {
     if (learner.filter(member -> member.getClientURLsCount() > 0).isEmpty()) {
       return scaling("waiting for the pod " + name + " to start");
     }
-    cluster.write(
-        ClusterGrpc.getMemberPromoteMethod(),
-        MemberPromoteRequest.newBuilder().setID(learner.get().getID()).build());
+    cluster.promote(learner.get().getID());
     return scaling(name + " has become a voter");
-  }
-
-  private static void remove(EtcdConnection cluster, Member member) {
-    cluster.write(
-        ClusterGrpc.getMemberRemoveMethod(),
-        MemberRemoveRequest.newBuilder().setID(member.getID()).build());
   }
 
   private Optional<Member> member(List<Member> members, int ordinal) {

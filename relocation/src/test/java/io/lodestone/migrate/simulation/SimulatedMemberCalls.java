@@ -46,6 +46,11 @@ record SimulatedMemberCalls(ReplacementWorld world, SimulatedProcess process)
   }
 
   @Override
+  public Member addVoter(Endpoint leader, List<String> peerUrls) {
+    throw new AssertionError("a migration adds only learners");
+  }
+
+  @Override
   public void promote(Endpoint leader, long id) {
     send();
     world.members.promote(leader, id);

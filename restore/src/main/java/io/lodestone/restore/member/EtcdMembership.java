@@ -7,6 +7,8 @@ import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.members.MemberChanges;
+import io.lodestone.client.members.MemberRetry;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.wal.JoiningMemberLog;
 import io.lodestone.restore.machine.Machine;
@@ -30,7 +32,9 @@ import java.util.regex.Pattern;
 /** Changes the members of a running etcd cluster for a rejoin. Confined to one thread. */
 final class EtcdMembership implements Membership {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
+  private static final String RESUME =
+      "check the members' logs, then run the command again to resume";
+  private static final MemberRetry CHECK = MemberRetry.within(Duration.ofSeconds(30), RESUME);
   private static final Duration SHOW_LOG_AFTER = Duration.ofSeconds(45);
   private static final Pattern RELEASE = Pattern.compile("3\\.(\\d{1,4})\\.(\\d{1,4})");
 
@@ -41,6 +45,7 @@ final class EtcdMembership implements Membership {
   private final Path scratch;
   private final EtcdConnection voters;
   private final MemberChanges changes;
+  private final MemberRetry retry;
   private boolean logShown;
 
   EtcdMembership(
@@ -56,7 +61,8 @@ final class EtcdMembership implements Membership {
     this.voterUrls = voterUrls;
     this.scratch = scratch;
     this.voters = connect(voterUrls);
-    this.changes = new MemberChanges(voters, timeout);
+    this.changes = MemberChanges.of(voters);
+    this.retry = MemberRetry.within(timeout, RESUME);
   }
 
   private EtcdConnection connect(List<String> urls) {
@@ -72,21 +78,14 @@ final class EtcdMembership implements Membership {
 
   @Override
   public void requireEqualVoters() throws IOException, InterruptedException {
-    new MemberChanges(voters, CHECK_TIMEOUT)
-        .retry(
-            "identifying the other members",
-            () -> {
-              voters.expectDistinctMembers();
-              return Optional.of(voters);
-            });
-    new MemberChanges(voters, CHECK_TIMEOUT)
-        .retry(
-            "comparing the other members",
-            () ->
-                new MemberComparison(voters)
-                    .ofServingVoters(
-                        voters.endpoints(),
-                        "nothing was changed; inspect the cluster to find the member that has diverged, and rejoin that one"));
+    CHECK.run("identifying the other members", voters::expectDistinctMembers);
+    CHECK.until(
+        "comparing the other members",
+        () ->
+            new MemberComparison(voters)
+                .ofServingVoters(
+                    voters.endpoints(),
+                    "nothing was changed; inspect the cluster to find the member that has diverged, and rejoin that one"));
   }
 
   @Override
@@ -97,8 +96,7 @@ final class EtcdMembership implements Membership {
     Optional<String> own = setup.check().etcdVersion();
     if (own.isPresent()) {
       List<String> others =
-          new MemberChanges(voters, CHECK_TIMEOUT)
-              .retry("reading the other members' versions", () -> Optional.of(voterVersions()));
+          CHECK.until("reading the other members' versions", () -> Optional.of(voterVersions()));
       EtcdProgram.requireJoinable(machine.hostName(), own.get(), others);
     }
   }
@@ -107,19 +105,23 @@ final class EtcdMembership implements Membership {
     return voters.endpoints().stream().map(voter -> voters.status(voter).getVersion()).toList();
   }
 
+  /** Also clears the member's corruption alarm, which would outlive it and keep blocking writes. */
   @Override
   public void remove(long id) throws IOException, InterruptedException {
-    changes.remove(id);
+    retry.run("removing the old member", () -> changes.remove(id));
+    retry.run("clearing its alarm", () -> voters.disarm(id, AlarmType.CORRUPT));
   }
 
   @Override
   public long addLearner() throws IOException, InterruptedException {
-    return changes.addLearner(setup.installation().peerUrls());
+    List<String> urls = setup.installation().peerUrls();
+    return retry.until("adding the learner", () -> Optional.of(changes.addLearner(urls))).getID();
   }
 
   @Override
   public long addVoter() throws IOException, InterruptedException {
-    return changes.addVoter(setup.installation().peerUrls());
+    List<String> urls = setup.installation().peerUrls();
+    return retry.until("adding the member", () -> Optional.of(changes.addVoter(urls))).getID();
   }
 
   @Override
@@ -142,13 +144,12 @@ final class EtcdMembership implements Membership {
   public Optional<String> checkQuota(BackendQuota quota) throws IOException, InterruptedException {
     // The member gets a copy of the leader's file, with its free pages.
     long bytes =
-        new MemberChanges(voters, CHECK_TIMEOUT)
-            .retry(
-                "reading the size of the other members' data",
-                () ->
-                    voters.endpoints().stream()
-                        .map(voter -> voters.status(voter).getDbSize())
-                        .max(Long::compare));
+        CHECK.until(
+            "reading the size of the other members' data",
+            () ->
+                voters.endpoints().stream()
+                    .map(voter -> voters.status(voter).getDbSize())
+                    .max(Long::compare));
     Optional<BackendQuota.Shortage> shortage = quota.shortage("the rejoined member", bytes);
     if (quota.known() && quota.isExceededBy(bytes) && voters.alarms(AlarmType.NOSPACE).isEmpty()) {
       throw new LodestoneException(
@@ -190,10 +191,10 @@ final class EtcdMembership implements Membership {
         hash = compare(() -> comparison.ofVoters(List.of(voter, own), hint), listener);
       } else {
         Path snapshot = scratch.resolve("learner.db");
-        hash = compare(() -> comparison.ofLearner(own, voter, snapshot, changes), listener);
+        hash = compare(() -> comparison.ofLearner(own, voter, snapshot, retry), listener);
         promote(id, listener);
       }
-      changes.retry("reading from the new voter", () -> Optional.of(all.revision(own)));
+      retry.until("reading from the new voter", () -> Optional.of(all.revision(own)));
       return Integer.toUnsignedLong(hash.hash());
     }
   }
@@ -207,7 +208,7 @@ final class EtcdMembership implements Membership {
     Service member = setup.installation().member();
     member.start(machine);
     Stopwatch sinceStart = Stopwatch.createStarted();
-    return changes.retry(
+    return retry.until(
         "starting the learner",
         () -> {
           if (sinceStart.elapsed().compareTo(SHOW_LOG_AFTER) > 0) {
@@ -228,16 +229,17 @@ final class EtcdMembership implements Membership {
     }
   }
 
-  private HashKv compare(MemberChanges.Attempt<HashKv> comparison, RecoveryListener listener)
+  private HashKv compare(
+      MemberRetry.Attempt<HashKv, IOException> comparison, RecoveryListener listener)
       throws IOException, InterruptedException {
     listener.rejoinStep(RejoinStep.COMPARE);
-    return changes.retry("comparing the new member", comparison);
+    return retry.until("comparing the new member", comparison);
   }
 
   private void promote(long id, RecoveryListener listener)
       throws IOException, InterruptedException {
     listener.rejoinStep(RejoinStep.PROMOTE);
-    changes.promote(id);
+    retry.run("promoting the learner", () -> changes.promote(id));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.members.MemberRetry;
 import io.lodestone.compare.MemberScan;
 import io.lodestone.compare.ScanPace;
 import io.lodestone.etcdfile.db.EtcdDatabase;
@@ -85,13 +86,13 @@ record MemberComparison(EtcdConnection cluster) {
   }
 
   /** A learner refuses HashKV, so this downloads its snapshot into {@code file} and hashes that. */
-  Optional<HashKv> ofLearner(Endpoint learner, Endpoint voter, Path file, MemberChanges changes)
+  Optional<HashKv> ofLearner(Endpoint learner, Endpoint voter, Path file, MemberRetry retry)
       throws IOException, InterruptedException {
     // The learner knows only the tokens that were issued after the snapshot that it received.
     cluster.logIn();
     HashKv expected = hash(voter, 0);
     long index = cluster.status(voter).getRaftIndex();
-    changes.retry(
+    retry.until(
         "catching up",
         () ->
             Optional.of(cluster.status(learner))

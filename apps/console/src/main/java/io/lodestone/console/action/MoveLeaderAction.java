@@ -1,10 +1,8 @@
 package io.lodestone.console.action;
 
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
-import io.lodestone.api.etcdserverpb.MoveLeaderResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.members.RemoteMemberCalls;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.MemberHealth;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
@@ -62,13 +60,11 @@ record MoveLeaderAction(Cluster cluster, MemberHealth member) implements Action 
             .health()
             .leader()
             .orElseThrow(() -> RequestException.conflict("the cluster has no leader", "try again"));
-    MoveLeaderRequest request =
-        MoveLeaderRequest.newBuilder().setTargetID(Long.parseUnsignedLong(member.id(), 16)).build();
+
     Endpoint endpoint = Endpoint.parse(leader.endpoint());
     try (EtcdConnection alone =
         connection.pinned(endpoint, Long.parseUnsignedLong(leader.id(), 16))) {
-      MoveLeaderResponse unused =
-          alone.ask(endpoint, MaintenanceGrpc.getMoveLeaderMethod(), request);
+      new RemoteMemberCalls(alone).moveLeader(endpoint, Long.parseUnsignedLong(member.id(), 16));
     }
     return member.name() + " has taken over as leader from " + leader.name() + ".";
   }

@@ -4,12 +4,10 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import java.util.List;
-import org.jspecify.annotations.NullMarked;
 
 /** etcd's membership API. Each call goes to one member, once, and fails as etcd's client does. */
-@NullMarked
 public interface MemberCalls {
-  /** The endpoints of all members, old and new. */
+
   List<Endpoint> endpoints();
 
   StatusResponse status(Endpoint member);
@@ -20,6 +18,8 @@ public interface MemberCalls {
   List<Member> list(Endpoint member);
 
   Member addLearner(Endpoint leader, List<String> peerUrls);
+
+  Member addVoter(Endpoint leader, List<String> peerUrls);
 
   void promote(Endpoint leader, long id);
 

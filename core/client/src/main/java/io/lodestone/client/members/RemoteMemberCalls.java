@@ -12,10 +12,8 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import java.util.List;
-import org.jspecify.annotations.NullMarked;
 
 /** Makes membership calls over a connection, which the caller closes. Thread-safe. */
-@NullMarked
 public record RemoteMemberCalls(EtcdConnection cluster) implements MemberCalls {
   @Override
   public List<Endpoint> endpoints() {
@@ -41,8 +39,16 @@ public record RemoteMemberCalls(EtcdConnection cluster) implements MemberCalls {
 
   @Override
   public Member addLearner(Endpoint leader, List<String> peerUrls) {
-    MemberAddRequest request =
-        MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build();
+    return add(
+        leader, MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build());
+  }
+
+  @Override
+  public Member addVoter(Endpoint leader, List<String> peerUrls) {
+    return add(leader, MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).build());
+  }
+
+  private Member add(Endpoint leader, MemberAddRequest request) {
     return cluster.ask(leader, ClusterGrpc.getMemberAddMethod(), request).getMember();
   }
 

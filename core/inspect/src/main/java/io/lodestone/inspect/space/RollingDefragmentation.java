@@ -6,13 +6,11 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.CompactionRequest;
 import io.lodestone.api.etcdserverpb.CompactionResponse;
 import io.lodestone.api.etcdserverpb.KVGrpc;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
-import io.lodestone.api.etcdserverpb.MoveLeaderResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.client.members.RemoteMemberCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,10 +99,9 @@ final class RollingDefragmentation {
 
   private void handOver(MemberSpace leader, MemberSpace successor) throws InterruptedException {
     progress.accept("transferring leadership from " + leader.name() + " to " + successor.name());
-    MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(successor.id()).build();
+
     try {
-      MoveLeaderResponse unused =
-          cluster.ask(leader.endpoint(), MaintenanceGrpc.getMoveLeaderMethod(), request);
+      new RemoteMemberCalls(cluster).moveLeader(leader.endpoint(), successor.id());
     } catch (LodestoneException e) {
       // An election may have had the same effect.
       if (refreshed(leader).leader()) {
