@@ -1,21 +1,15 @@
 package io.lodestone.backup;
 
-import com.google.common.collect.Maps;
 import io.lodestone.client.ClusterSurvey;
-import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MemberStatus;
-import io.lodestone.compare.ComparisonResult;
-import io.lodestone.compare.DatabaseHashes;
-import io.lodestone.compare.MemberComparison;
-import io.lodestone.compare.MemberScan;
+import io.lodestone.compare.MemberAgreement;
 import io.lodestone.compare.ScanPace;
 import io.lodestone.repository.divergence.DivergedMember;
 import io.lodestone.repository.divergence.Divergence.Stage;
 import io.lodestone.repository.divergence.MemberFindings;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,9 +28,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record MemberVote(
     Set<Long> voters, List<MemberStatus> agreeing, List<MemberStatus> differing, long revision) {
-  /** Compares members, each through a connection of its own; empty if it has no result. */
+
+  /** Compares at least two members; empty if it has no result. */
   private interface Method {
-    Optional<MemberScan.Outcome> compare(List<EtcdConnection> members)
+    Optional<MemberAgreement> compare(EtcdConnection cluster, List<MemberStatus> members)
         throws IOException, InterruptedException;
   }
 
@@ -56,8 +51,8 @@ record MemberVote(
     boolean allowed = policy.interval().isPresent() && (hashable || scan.isPresent());
     Method method =
         hashable
-            ? MemberVote::compareHashes
-            : all -> Optional.of(MemberScan.compare(all, scan.orElseThrow()));
+            ? MemberAgreement::byHashKv
+            : (to, all) -> Optional.of(MemberAgreement.byScan(to, all, scan.orElseThrow()));
     List<MemberStatus> members = allowed ? survey.withLeader() : List.of();
     MemberVote vote = compare(cluster, method, survey.voterIds(), members);
     if (vote.differing.stream().allMatch(one -> known.excludes(one.id()))) {
@@ -74,12 +69,7 @@ record MemberVote(
   /** Empty unless the hashes of their databases prove all members equal that have a leader. */
   static Optional<MemberVote> ofEqualDatabases(EtcdConnection cluster, ClusterSurvey survey)
       throws IOException, InterruptedException {
-    List<Endpoint> all = survey.withLeader().stream().map(MemberStatus::endpoint).toList();
-    Method method =
-        members ->
-            DatabaseHashes.agreedRevision(members).stream()
-                .mapToObj(revision -> new MemberScan.Outcome(all, revision))
-                .findAny();
+    Method method = MemberAgreement::byDatabaseHash;
     return Optional.of(compare(cluster, method, survey.voterIds(), survey.withLeader()))
         .filter(vote -> !vote.agreeing.isEmpty());
   }
@@ -91,38 +81,10 @@ record MemberVote(
     if (members.size() < 2) {
       return none;
     }
-    List<EtcdConnection> connections = new ArrayList<>();
-    try {
-      members.forEach(member -> connections.add(cluster.pinned(member.endpoint(), member.id())));
-      return method.compare(connections).map(outcome -> of(voters, members, outcome)).orElse(none);
-    } finally {
-      connections.forEach(EtcdConnection::close);
-    }
-  }
-
-  private static MemberVote of(
-      Set<Long> voters, List<MemberStatus> members, MemberScan.Outcome outcome) {
-    return new MemberVote(
-        voters,
-        members.stream().filter(one -> outcome.agreeing().contains(one.endpoint())).toList(),
-        members.stream().filter(one -> !outcome.agreeing().contains(one.endpoint())).toList(),
-        outcome.revision());
-  }
-
-  private static Optional<MemberScan.Outcome> compareHashes(List<EtcdConnection> members)
-      throws IOException, InterruptedException {
-    MemberComparison.Outcome outcome = new MemberComparison(members, Optional.empty()).compare();
-    if (!outcome.quorum()) {
-      return Optional.empty();
-    }
-    List<Endpoint> agreeing = new ArrayList<>(List.of(outcome.reference()));
-    agreeing.addAll(Maps.filterValues(outcome.others(), ComparisonResult::equal).keySet());
-    long revision =
-        outcome.others().values().stream()
-            .mapToLong(ComparisonResult::revision)
-            .min()
-            .orElseThrow();
-    return Optional.of(new MemberScan.Outcome(agreeing, revision));
+    return method
+        .compare(cluster, members)
+        .map(found -> new MemberVote(voters, found.agreeing(), found.differing(), found.revision()))
+        .orElse(none);
   }
 
   /** The ids of the voters that were not compared, in hex. */

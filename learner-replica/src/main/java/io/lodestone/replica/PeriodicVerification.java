@@ -3,8 +3,8 @@ package io.lodestone.replica;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
-import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.MemberHash;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
@@ -98,10 +98,9 @@ final class PeriodicVerification implements AutoCloseable {
 
   private Optional<HashKv> ask(long revision) {
     try {
-      HashKVResponse answer = source.hashKv(source.endpoints().get(0), revision);
-      return Optional.of(new HashKv(answer.getHash(), answer.getCompactRevision(), revision));
+      return MemberHash.ask(source, source.endpoints().get(0), revision);
     } catch (StoreException e) {
-      if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.FUTURE_REVISION) {
+      if (e.code() != ErrorCode.FUTURE_REVISION) {
         throw e;
       }
       return Optional.empty();

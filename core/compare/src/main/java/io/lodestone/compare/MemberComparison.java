@@ -42,7 +42,7 @@ import java.util.function.LongSupplier;
 public final class MemberComparison {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final long PAUSE_MILLIS = 50;
-  private static final long NEWEST = 0;
+
   private static final int MOST_KEYS = 20;
 
   private final List<EtcdConnection> members;
@@ -164,7 +164,7 @@ public final class MemberComparison {
    * was compacted, a member may return a hash from memory.
    */
   private List<Answer> ask(CommonRevision common) {
-    long asked = common.quiet() ? NEWEST : common.revision();
+    long asked = common.quiet() ? MemberHash.NEWEST : common.revision();
     List<Answer> answers = new ArrayList<>();
     for (EtcdConnection member : members) {
       Endpoint endpoint = member.endpoints().get(0);
@@ -173,12 +173,7 @@ public final class MemberComparison {
           new Answer(
               member,
               answer.getHeader().getMemberId(),
-              new MemberHash(
-                  Side.SOURCE,
-                  endpoint.toString(),
-                  asked == NEWEST ? answer.getHeader().getRevision() : asked,
-                  Integer.toUnsignedLong(answer.getHash()),
-                  answer.getCompactRevision())));
+              MemberHash.of(Side.SOURCE, endpoint, asked, answer)));
     }
     return answers;
   }

@@ -30,7 +30,6 @@ final class MemberHashes {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final long PAUSE_MILLIS = 5;
-  private static final long NEWEST = 0;
 
   private final Side source;
   private final Side destination;
@@ -54,7 +53,7 @@ final class MemberHashes {
    * neither side is written. Always read from the members, never cached.
    */
   static MemberHashes atRest(Side source, Side destination, long revision) {
-    return new MemberHashes(source, destination, NEWEST, revision);
+    return new MemberHashes(source, destination, MemberHash.NEWEST, revision);
   }
 
   /**
@@ -103,7 +102,7 @@ final class MemberHashes {
   /** The requests that are made at the same time. */
   private List<Callable<List<MemberHash>>> requests(Side side) {
     List<Endpoint> members = side.members();
-    return Lists.partition(members, asked == NEWEST ? 1 : members.size()).stream()
+    return Lists.partition(members, asked == MemberHash.NEWEST ? 1 : members.size()).stream()
         .<Callable<List<MemberHash>>>map(some -> () -> ask(side, some))
         .toList();
   }
@@ -136,12 +135,7 @@ final class MemberHashes {
         HashKVResponse answer = side.hashKv(endpoint, asked);
         long found = answer.getHeader().getRevision();
         if (found >= reached) {
-          return new MemberHash(
-              side.name(),
-              endpoint.toString(),
-              asked == NEWEST ? found : asked,
-              Integer.toUnsignedLong(answer.getHash()),
-              answer.getCompactRevision());
+          return MemberHash.of(side.name(), endpoint, asked, answer);
         }
         if (System.nanoTime() - deadline > 0) {
           throw new LodestoneException(

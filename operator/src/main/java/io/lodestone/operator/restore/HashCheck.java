@@ -1,11 +1,9 @@
 package io.lodestone.operator.restore;
 
-import io.lodestone.api.ErrorCode;
-import io.lodestone.api.StoreException;
-import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.MemberHash;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,20 +33,14 @@ enum HashCheck {
     }
     // Some releases refuse their compact revision by its number, but hash it as their newest.
     boolean asNewest = head == expected.compactRevision();
-    try {
-      HashKVResponse answer = cluster.hashKv(member, asNewest ? 0 : expected.revision());
-      if (answer.getCompactRevision() > expected.compactRevision()
-          || (asNewest && answer.getHeader().getRevision() != head)) {
-        return TOO_LATE;
-      }
-      return expected.hashes().contains(Integer.toUnsignedLong(answer.getHash()))
-          ? EQUAL
-          : DIFFERENT;
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.COMPACTED) {
-        throw e;
-      }
-      return TOO_LATE;
-    }
+    return MemberHash.ask(cluster, member, asNewest ? MemberHash.NEWEST : expected.revision())
+        .filter(found -> found.compactRevision() <= expected.compactRevision())
+        .filter(found -> !asNewest || found.revision() == head)
+        .map(
+            found ->
+                expected.hashes().contains(Integer.toUnsignedLong(found.hash()))
+                    ? EQUAL
+                    : DIFFERENT)
+        .orElse(TOO_LATE);
   }
 }

@@ -1,10 +1,8 @@
 package io.lodestone.restore.drill;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.api.ErrorCode;
-import io.lodestone.api.StoreException;
-import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.MemberHash;
 import io.lodestone.etcdfile.db.CompactedRows;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
@@ -203,16 +201,10 @@ public final class Drill {
    */
   static SourceAnswer ask(EtcdConnection source, EngineView view, long revision)
       throws IOException {
-    try {
-      HashKVResponse answer = source.hashKv(source.endpoints().get(0), revision);
-      HashKv hash = new HashKv(answer.getHash(), answer.getCompactRevision(), revision);
-      return new SourceAnswer(Optional.of(hash), Optional.of(HashKv.like(hash, view.rows())));
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.COMPACTED) {
-        throw e;
-      }
-      return new SourceAnswer(Optional.empty(), Optional.empty());
-    }
+    Optional<HashKv> hash = MemberHash.ask(source, source.endpoints().get(0), revision);
+    return new SourceAnswer(
+        hash,
+        hash.isEmpty() ? Optional.empty() : Optional.of(HashKv.like(hash.get(), view.rows())));
   }
 
   private static NonKeyStateSummary sideStateOf(Path database)

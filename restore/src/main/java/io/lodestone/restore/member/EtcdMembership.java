@@ -2,13 +2,22 @@ package io.lodestone.restore.member;
 
 import com.google.common.base.Stopwatch;
 import io.lodestone.api.ClusterId;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.ClusterSurvey;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MemberStatus;
 import io.lodestone.client.members.MemberChanges;
 import io.lodestone.client.members.MemberRetry;
+import io.lodestone.compare.MemberAgreement;
+import io.lodestone.compare.MemberHash;
+import io.lodestone.compare.ScanPace;
+import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.member.BackendQuota;
 import io.lodestone.etcdfile.wal.JoiningMemberLog;
 import io.lodestone.restore.machine.Machine;
@@ -16,6 +25,7 @@ import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.etcd.EtcdProgram;
 import io.lodestone.restore.plan.RecoveryListener;
 import io.lodestone.restore.plan.RejoinStep;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.root.RootFiles;
 import io.lodestone.restore.swap.DataPlace;
 import io.lodestone.revisions.digest.HashKv;
@@ -36,6 +46,10 @@ final class EtcdMembership implements Membership {
       "check the members' logs, then run the command again to resume";
   private static final MemberRetry CHECK = MemberRetry.within(Duration.ofSeconds(30), RESUME);
   private static final Duration SHOW_LOG_AFTER = Duration.ofSeconds(45);
+
+  /** HashKV halts a member, for about 30 ms at this size. */
+  private static final long LARGEST_HASHED_BYTES = 16 << 20;
+
   private static final Pattern RELEASE = Pattern.compile("3\\.(\\d{1,4})\\.(\\d{1,4})");
 
   private final Machine machine;
@@ -79,13 +93,54 @@ final class EtcdMembership implements Membership {
   @Override
   public void requireEqualVoters() throws IOException, InterruptedException {
     CHECK.run("identifying the other members", voters::expectDistinctMembers);
-    CHECK.until(
-        "comparing the other members",
-        () ->
-            new MemberComparison(voters)
-                .ofServingVoters(
-                    voters.endpoints(),
-                    "nothing was changed; inspect the cluster to find the member that has diverged, and rejoin that one"));
+    if (voters.endpoints().size() < 2) {
+      return;
+    }
+    requireAgreement(
+        CHECK.until("comparing the other members", this::compareVoters),
+        "nothing was changed; inspect the cluster to find the member that has diverged, and rejoin that one");
+  }
+
+  /** Large voters are scanned, since the quorum depends on each of them while a member is down. */
+  private Optional<MemberAgreement> compareVoters() throws IOException, InterruptedException {
+    List<MemberStatus> all = surveyVoters();
+    return all.stream().allMatch(voter -> voter.status().getDbSizeInUse() <= LARGEST_HASHED_BYTES)
+        ? byHashKv(voters, all)
+        : Optional.of(MemberAgreement.byScan(voters, all, ScanPace.BACKGROUND));
+  }
+
+  /** Empty if a compaction has come in between, or the members have no quorum now. */
+  private static Optional<MemberAgreement> byHashKv(
+      EtcdConnection cluster, List<MemberStatus> members) throws IOException, InterruptedException {
+    try {
+      return MemberAgreement.byHashKv(cluster, members);
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.COMPACTED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private List<MemberStatus> surveyVoters() {
+    return ClusterSurvey.ofEndpoints(voters).requireAll().answers();
+  }
+
+  private static void requireAgreement(MemberAgreement found, String hint) {
+    if (!found.differing().isEmpty()) {
+      throw difference(
+          found.agreeing().get(0).endpoint(),
+          found.differing().get(0).endpoint(),
+          found.revision(),
+          hint);
+    }
+  }
+
+  private static CorruptDataException difference(
+      Endpoint one, Endpoint other, long revision, String hint) {
+    return new CorruptDataException(
+        "the members at " + one + " and " + other + " have different data at revision " + revision,
+        hint);
   }
 
   @Override
@@ -102,7 +157,7 @@ final class EtcdMembership implements Membership {
   }
 
   private List<String> voterVersions() {
-    return voters.endpoints().stream().map(voter -> voters.status(voter).getVersion()).toList();
+    return surveyVoters().stream().map(voter -> voter.status().getVersion()).toList();
   }
 
   /** Also clears the member's corruption alarm, which would outlive it and keep blocking writes. */
@@ -147,8 +202,8 @@ final class EtcdMembership implements Membership {
         CHECK.until(
             "reading the size of the other members' data",
             () ->
-                voters.endpoints().stream()
-                    .map(voter -> voters.status(voter).getDbSize())
+                surveyVoters().stream()
+                    .map(voter -> voter.status().getDbSize())
                     .max(Long::compare));
     Optional<BackendQuota.Shortage> shortage = quota.shortage("the rejoined member", bytes);
     if (quota.known() && quota.isExceededBy(bytes) && voters.alarms(AlarmType.NOSPACE).isEmpty()) {
@@ -182,20 +237,65 @@ final class EtcdMembership implements Membership {
       Endpoint voter = all.endpoints().get(0);
       all.avoidMembers(Set.of(id));
       all.expectMember(own, id);
-      MemberComparison comparison = new MemberComparison(all);
-      HashKv hash;
+      long hash;
       // A learner of etcd 3.4 gives neither a hash nor a snapshot.
       if (start(all, own, listener).getVersion().startsWith("3.4.")) {
         promote(id, listener);
-        String hint = "check this machine's disk, remove its member, and rejoin again";
-        hash = compare(() -> comparison.ofVoters(List.of(voter, own), hint), listener);
+
+        hash = compare(() -> compareVoter(all, own, voter), listener);
       } else {
-        Path snapshot = scratch.resolve("learner.db");
-        hash = compare(() -> comparison.ofLearner(own, voter, snapshot, retry), listener);
+
+        hash = compare(() -> compareLearner(all, own, voter), listener);
         promote(id, listener);
       }
       retry.until("reading from the new voter", () -> Optional.of(all.revision(own)));
-      return Integer.toUnsignedLong(hash.hash());
+      return hash;
+    }
+  }
+
+  /** Returns the HashKV that both have; empty if the comparison has to be repeated. */
+  private static Optional<Long> compareVoter(EtcdConnection all, Endpoint own, Endpoint voter)
+      throws IOException, InterruptedException {
+    List<MemberStatus> both =
+        ClusterSurvey.of(List.of(), List.of(voter, own), all::status).requireAll().answers();
+    Optional<MemberAgreement> found = byHashKv(all, both);
+    found.ifPresent(
+        one ->
+            requireAgreement(
+                one, "check this machine's disk, remove its member, and rejoin again"));
+    return found.flatMap(one -> one.hashKv().stream().boxed().findAny());
+  }
+
+  /** The same for a learner, which refuses HashKV. Downloads its snapshot, and hashes that. */
+  private Optional<Long> compareLearner(EtcdConnection all, Endpoint learner, Endpoint voter)
+      throws IOException, InterruptedException {
+    // The learner knows only the tokens that were issued after the snapshot that it received.
+    all.logIn();
+    long unused = all.revision(voter); // This makes the voter apply all that is committed.
+    HashKv expected = MemberHash.ask(all, voter, MemberHash.NEWEST).orElseThrow();
+    long index = all.status(voter).getRaftIndex();
+    retry.until(
+        "catching up",
+        () ->
+            Optional.of(all.status(learner))
+                .filter(status -> status.getRaftAppliedIndex() >= index));
+    Path file = scratch.resolve("learner.db");
+    all.downloadSnapshot(learner, file);
+    try (EtcdDatabase database = EtcdDatabase.open(file)) {
+      if (database.compaction().scheduled() > Math.max(0, expected.compactRevision())) {
+        return Optional.empty();
+      }
+      if (!HashKv.like(expected, database.rows()).equals(expected)) {
+        throw difference(
+                voter,
+                learner,
+                expected.revision(),
+                "the learner was not promoted; check this machine's disk, remove the learner, and rejoin again")
+            .remediedBy(RecoveryRemedy.REMOVE_MEMBER);
+      }
+      return Optional.of(Integer.toUnsignedLong(expected.hash()));
+    } finally {
+      RootFiles.deleteIfExists(file);
     }
   }
 
@@ -229,8 +329,7 @@ final class EtcdMembership implements Membership {
     }
   }
 
-  private HashKv compare(
-      MemberRetry.Attempt<HashKv, IOException> comparison, RecoveryListener listener)
+  private long compare(MemberRetry.Attempt<Long, IOException> comparison, RecoveryListener listener)
       throws IOException, InterruptedException {
     listener.rejoinStep(RejoinStep.COMPARE);
     return retry.until("comparing the new member", comparison);
