@@ -3,8 +3,6 @@ package io.lodestone.backup;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.AlarmType;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.client.EtcdConnection;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,10 +30,7 @@ public final class CorruptAlarm {
 
   /** Whether the member that answers first reports the alarm. */
   public static boolean isInStatus(EtcdConnection connection) {
-    return connection
-        .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-        .getErrorsList()
-        .stream()
-        .anyMatch(error -> error.contains(AlarmType.CORRUPT.name()));
+    return connection.anyStatus().alarms().stream()
+        .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
   }
 }

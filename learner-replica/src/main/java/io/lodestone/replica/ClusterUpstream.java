@@ -2,8 +2,6 @@ package io.lodestone.replica;
 
 import io.grpc.Channel;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.api.replicapb.ReplicaResponse;
 import io.lodestone.client.EtcdConnection;
@@ -66,8 +64,7 @@ final class ClusterUpstream implements SourceCluster, Upstream, AutoCloseable {
 
   private void poll() {
     try {
-      status =
-          connection.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+      status = connection.anyStatus().status();
     } catch (LodestoneException e) {
       status = status.toBuilder().setLeader(0).build();
       LOG.atDebug().setCause(e).log("the source does not return its status");

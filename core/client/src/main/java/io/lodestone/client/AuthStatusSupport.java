@@ -2,9 +2,7 @@ package io.lodestone.client;
 
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
-import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,10 +49,7 @@ final class AuthStatusSupport {
 
   private boolean probe(EtcdConnection cluster, Supplier<Endpoint> lastAnswered) {
     try {
-      String version =
-          cluster
-              .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-              .getVersion();
+      String version = cluster.anyStatus().status().getVersion();
       return version.startsWith("3.5.")
           ? !mayHaveOldMember(cluster, lastAnswered.get())
           : !isTooOld(version);

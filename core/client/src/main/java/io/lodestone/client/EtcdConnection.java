@@ -437,6 +437,13 @@ public final class EtcdConnection implements AutoCloseable {
         : told.toBuilder().setDbSizeInUse(told.getDbSize()).build();
   }
 
+  /** The status of the member that answers first, as {@link #read} finds it. */
+  public MemberStatus anyStatus() {
+    StatusResponse status =
+        read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    return new MemberStatus(lastAnswered(), status);
+  }
+
   /** Whether a member runs at this endpoint. Does not log in, since that needs a leader. */
   public boolean isRunning(Endpoint endpoint) {
     MemberChannel channel = channels.get(endpoint);

@@ -6,9 +6,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
-import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,10 +59,7 @@ public record KeysWithoutLease(long count, List<ByteString> first, boolean compl
 
   /** Newer releases may answer a keys-only read from their index, which has no leases. */
   private static boolean returnsLeasesWithoutValues(EtcdConnection cluster) {
-    return cluster
-        .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-        .getVersion()
-        .matches("3\\.[0-6]\\..*");
+    return cluster.anyStatus().status().getVersion().matches("3\\.[0-6]\\..*");
   }
 
   /**

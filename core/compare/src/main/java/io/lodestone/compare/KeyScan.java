@@ -71,7 +71,7 @@ public final class KeyScan implements AutoCloseable {
       return read.get();
     } catch (ExecutionException e) {
       Optional.ofNullable(e.getCause()).ifPresent(Throwables::throwIfUnchecked);
-      throw new IllegalStateException("the scan was closed", e);
+      throw new IllegalStateException("a read on another thread was ended", e);
     }
   }
 

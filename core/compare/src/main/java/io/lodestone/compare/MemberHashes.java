@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -91,7 +90,7 @@ final class MemberHashes {
       List<Future<List<MemberHash>>> answers = questions.stream().map(threads::submit).toList();
       List<MemberHash> hashes = new ArrayList<>();
       for (Future<List<MemberHash>> answer : answers) {
-        hashes.addAll(outcome(answer));
+        hashes.addAll(KeyScan.await(answer));
       }
       return hashes;
     } finally {
@@ -113,18 +112,6 @@ final class MemberHashes {
       hashes.add(ask(side, member));
     }
     return hashes;
-  }
-
-  private static List<MemberHash> outcome(Future<List<MemberHash>> answer)
-      throws InterruptedException {
-    try {
-      return answer.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof LodestoneException failure) {
-        throw failure;
-      }
-      throw new IllegalStateException("could not get a member's hash", e.getCause());
-    }
   }
 
   /** Requests the hash of a member, again and again until the member has reached the revision. */

@@ -8,8 +8,6 @@ import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthStatusRequest;
 import io.lodestone.api.etcdserverpb.AuthenticateRequest;
 import io.lodestone.api.etcdserverpb.AuthenticateResponse;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.PreflightCheck;
 import java.time.Duration;
@@ -106,9 +104,7 @@ public final class RaftIndexes {
 
   static long of(EtcdConnection cluster) {
     long unused = cluster.revision(); // The member that answers is up to date, and is asked next.
-    return cluster
-        .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-        .getRaftIndex();
+    return cluster.anyStatus().status().getRaftIndex();
   }
 
   /** Only a simple token has an index, and only a cluster with simple tokens waits for it. */
