@@ -108,7 +108,7 @@ final class Meter {
     /** Reports what it uses during a step. Its memory is the most since its start. */
     void during(String label, String subject, Step step) throws Exception {
       before = counters();
-      cpuBefore = cpuSeconds();
+      cpuBefore = cpuSeconds(process);
       step.run();
       report.add(label, size, subject, used());
     }
@@ -124,11 +124,7 @@ final class Meter {
 
     private Cost used() throws IOException {
       long peak = MeasuredProcess.highWaterMark(process.pid());
-      return counters().since(before, cpuSeconds() - cpuBefore, peak);
-    }
-
-    private double cpuSeconds() throws IOException {
-      return ticks(Long.toString(process.pid()), 14, 17) / TICKS_PER_SECOND;
+      return counters().since(before, cpuSeconds(process) - cpuBefore, peak);
     }
 
     @Override
@@ -189,7 +185,7 @@ final class Meter {
       try (Running server = start(command)) {
         Step measured = step.prepare(server);
         server.before = counters();
-        server.cpuBefore = server.cpuSeconds();
+        server.cpuBefore = cpuSeconds(server.process);
         measured.run();
         runs.add(server.used());
       }
@@ -217,16 +213,17 @@ final class Meter {
     for (int i = 0; i < times; i++) {
       command = round.command(i);
       Cost before = counters();
-      double cpu = endedChildrenSeconds();
+      double cpu = 0;
       long peak = 0;
       Stopwatch waited = Stopwatch.createStarted();
       try (ChildProcess process = launch(command)) {
         while (!process.endsWithin(Duration.ofMillis(10))
             && waited.elapsed().compareTo(LIMIT) < 0) {
           peak = Math.max(peak, MeasuredProcess.highWaterMark(process.pid()));
+          cpu = Math.max(cpu, cpuSeconds(process));
         }
         int code = process.waitFor(1);
-        runs.add(counters().since(before, endedChildrenSeconds() - cpu, peak));
+        runs.add(counters().since(before, cpu, peak));
         if (code != 0 && !(code == FINDINGS && reportsFindings(command))) {
           String output = process.output();
           String end = output.substring(Math.max(0, output.length() - 600));
@@ -274,16 +271,16 @@ final class Meter {
         bytes);
   }
 
-  /** The kernel adds a child's processor time to its parent's when the child has ended. */
-  private static double endedChildrenSeconds() throws IOException {
-    return ticks("self", 16, 17) / TICKS_PER_SECOND;
-  }
-
-  /** Adds up fields of {@code /proc/PID/stat}, numbered as in proc(5). */
-  private static long ticks(String pid, int first, int last) throws IOException {
-    String stat = Files.readString(Path.of("/proc", pid, "stat"));
-    List<String> fromThird =
-        Splitter.on(' ').splitToList(stat.substring(stat.lastIndexOf(')') + 2));
-    return fromThird.subList(first - 3, last - 2).stream().mapToLong(Long::parseLong).sum();
+  /** The processor time of a process and of its ended children; 0 once it has ended itself. */
+  private static double cpuSeconds(ChildProcess process) {
+    try {
+      String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
+      List<String> fromThird =
+          Splitter.on(' ').splitToList(stat.substring(stat.lastIndexOf(')') + 2));
+      // These are the fields 14 to 17 of proc(5).
+      return fromThird.subList(11, 15).stream().mapToLong(Long::parseLong).sum() / TICKS_PER_SECOND;
+    } catch (IOException e) {
+      return 0; // The process has ended between two looks.
+    }
   }
 }
