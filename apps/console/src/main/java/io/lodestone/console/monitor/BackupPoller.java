@@ -63,6 +63,7 @@ final class BackupPoller {
   private volatile boolean snapshot;
   private volatile BackupHealth health = BackupHealth.UNKNOWN;
   private volatile Optional<Instant> pollingSince = Optional.empty();
+  private volatile boolean hasPolled;
   private long polls;
 
   /** The audits that the console runs itself, of the present lineage only. */
@@ -118,6 +119,10 @@ final class BackupPoller {
 
   Lineage lineage() {
     Repository unused = repository();
+    if (!hasPolled) {
+      throw RequestException.unavailable(
+          "the repository is still being read", "try again in a moment");
+    }
     return health
         .lineage()
         .orElseThrow(
@@ -142,6 +147,7 @@ final class BackupPoller {
       health = health.failed(clock.instant(), Failure.of(e));
     } finally {
       pollingSince = Optional.empty();
+      hasPolled = true;
     }
   }
 
