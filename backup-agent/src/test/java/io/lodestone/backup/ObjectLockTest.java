@@ -25,6 +25,7 @@ import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.TaggedObject;
 import io.lodestone.repository.resolve.LineageResolver;
 import io.lodestone.repository.source.RecoveryTarget;
+import io.lodestone.repository.storage.Feature;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verdict.BackupAudit;
 import io.lodestone.repository.verdict.BackupVerdict;
@@ -42,6 +43,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,7 +80,7 @@ final class ObjectLockTest {
       List<String> needed;
       RestrictedStore store = new RestrictedStore(open(address, server));
       try (Repository repository = Repository.openOrCreate(store, KEYSET)) {
-        repository.root().announceNotices();
+        repository.root().require(Set.of(Feature.PREFIXES)); // stores a marker
         // What is written before the bucket has a retention stands for locks that have run out.
         snapshot(cluster, repository).keepFiles(new FileSelection(false, List.of(key))).run();
         Lineage lineage = repository.lineages().get(0);
@@ -154,7 +156,7 @@ final class ObjectLockTest {
       createBucket(owner);
       ObjectStore store = open(address(server), server);
       try (Repository repository = Repository.openOrCreate(store, KEYSET)) {
-        repository.root().announceNotices();
+        repository.root().require(Set.of(Feature.PREFIXES)); // stores a marker
         List<String> needed = names(store);
         lockNewVersions(owner);
         SnapshotImport.of(List.of(file)).into(repository);

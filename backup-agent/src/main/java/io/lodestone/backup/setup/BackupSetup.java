@@ -492,9 +492,7 @@ public final class BackupSetup {
         new ProbeObjects().requireLargeUpload(store);
       }
       boolean used = !opened.lineages().isEmpty();
-      if (!used && ObjectStores.isRemote(repository)) {
-        opened.root().announceNotices();
-      }
+
       steps.accept(
           store.location()
               + (used ? " already has backups, which will be continued" : " is writable"));

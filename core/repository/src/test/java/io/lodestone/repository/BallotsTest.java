@@ -13,6 +13,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnconditionalStore;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.repository.retention.LineageDrop;
+import io.lodestone.repository.storage.Feature;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
@@ -104,7 +105,7 @@ final class BallotsTest {
     memory.overwrite("repository.json", ByteString.copyFromUtf8("damaged"));
     running.repairRoot();
     assertThat(root()).isEqualTo(VERSION_6);
-    new RepositoryRoot(plain).announce(RepositoryRoot.PART_VERSION);
+    new RepositoryRoot(plain).require(Set.of(Feature.PREFIXES));
     assertThat(root()).isEqualTo(VERSION_6.replace('6', '8'));
   }
 
@@ -119,7 +120,7 @@ final class BallotsTest {
         new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
     assertThat(Histories.read(copy)).isEqualTo(Histories.some(1));
     assertThat(ByteString.readFrom(copy.read("repository.json", 0, 100)).toStringUtf8())
-        .isEqualTo(VERSION_6.replace('6', '2'));
+        .isEqualTo(VERSION_6.replace("6", "10"));
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.storage.Feature;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.storage.RepositoryRoot;
 import io.lodestone.repository.write.TakeoverTimeout;
@@ -14,6 +15,7 @@ import io.lodestone.repository.write.WriterSettings;
 import io.lodestone.repository.write.Writers;
 import java.io.IOException;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Writers that raise the version in {@code repository.json} at the same time. */
@@ -22,14 +24,13 @@ final class ConcurrentVersionChangesTest {
   void keepsAllChangesInEveryOrderOfRequests() throws Exception {
     for (long seed = 0; seed < 100; seed++) {
       ObjectStore store = new MemoryObjectStore();
-      new RepositoryRoot(store).createOrRepair(RepositoryRoot.SPAN_VERSION);
+      store.overwrite(RepositoryRoot.NAME, FormatUpgradeTest.version(2));
       boolean ballots = seed % 2 == 0;
 
       try (Turns turns = new Turns(new Random(seed))) {
-        turns.begin(
-            store, own -> new RepositoryRoot(own).announce(RepositoryRoot.ENCRYPTED_VERSION));
-        turns.begin(store, own -> new RepositoryRoot(own).announce(RepositoryRoot.PART_VERSION));
-        turns.begin(store, own -> Repository.open(own).root().announceNotices());
+        turns.begin(store, own -> new RepositoryRoot(own).require(Set.of(Feature.ENCRYPTION)));
+        turns.begin(store, own -> new RepositoryRoot(own).require(Set.of(Feature.PREFIXES)));
+        turns.begin(store, own -> Repository.open(own).root().require(Set.of()));
         if (ballots) {
           turns.begin(store, own -> new RepositoryRoot(new BallotStore(own)).requireConditions());
         }
@@ -47,7 +48,7 @@ final class ConcurrentVersionChangesTest {
     ObjectStore store = new MemoryObjectStore();
     Repository repository = Repository.openOrCreate(store);
     ByteString stale = root(store);
-    new RepositoryRoot(store).announce(RepositoryRoot.ENCRYPTED_VERSION);
+    new RepositoryRoot(store).require(Set.of(Feature.ENCRYPTION));
     store.overwrite(RepositoryRoot.NAME, stale);
 
     assertThatThrownBy(

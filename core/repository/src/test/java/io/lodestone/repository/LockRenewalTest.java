@@ -18,6 +18,7 @@ import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.TaggedObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.retention.LockRenewal;
+import io.lodestone.repository.storage.Feature;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.storage.RepositoryRoot;
 import io.lodestone.repository.verdict.BackupAudit;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,13 +129,13 @@ final class LockRenewalTest {
     beforeReplace =
         name -> {
           if (name.equals(RepositoryRoot.NAME)) {
-            Repository.open(plain).root().announceNotices();
+            Repository.open(plain).root().require(Set.of(Feature.PREFIXES));
           }
         };
 
     new LockRenewal(repository.log(LINEAGE)).run();
 
-    assertThat(Repository.open(plain).root().requiresNotices()).isTrue();
+    assertThat(Repository.open(plain).root().contentFeatures()).contains(Feature.PREFIXES);
     assertThat(findings()).isEmpty();
   }
 

@@ -127,7 +127,6 @@ final class PausedWriterTest {
 
     private final Mix writers;
     private final Random random;
-    private final boolean upgraded;
     private long newest;
     private int reports;
     private int fenced;
@@ -135,13 +134,10 @@ final class PausedWriterTest {
     Life(long seed, Mix writers) {
       this.writers = writers;
       this.random = new Random(seed);
-      this.upgraded = !BALLOTS && seed % 2 == 1;
     }
 
     void live() throws Exception {
-      if (upgraded) {
-        Repository.openOrCreate(store).root().announceNotices();
-      }
+
       int takeover = writers == Mix.COPIES_AND_AGENTS ? random.nextInt(TURNS / 2) : TURNS;
       try (Turns turns = new Turns(random)) {
         for (int turn = 0; turn < TURNS; turn++) {

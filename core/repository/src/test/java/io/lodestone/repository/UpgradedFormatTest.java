@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.api.Consent;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.TakeoverNotices;
@@ -38,6 +39,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +60,11 @@ final class UpgradedFormatTest {
   private final ObjectStore store =
       new ForwardingStore(new MemoryObjectStore()) {
         @Override
+        public String location() {
+          return "s3://bucket/backups";
+        }
+
+        @Override
         public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {
           listings.incrementAndGet();
           return super.list(prefix, startAfter);
@@ -68,9 +75,8 @@ final class UpgradedFormatTest {
   private Repository repository;
 
   @BeforeEach
-  void upgrade() throws IOException {
+  void create() throws IOException {
     repository = Repository.openOrCreate(store);
-    assertThat(repository.root().announceNotices()).isTrue();
   }
 
   private RepositoryWriter open(WriterIdentity holder, TakeoverTimeout timeout, Duration heartbeat)
@@ -112,14 +118,18 @@ final class UpgradedFormatTest {
     }
   }
 
-  @Test
-  void fencesPausedWriterWhoseNextNumberWasFreed() throws Exception {
+  /** A writer that has read the version before an upgrade leaves a notice that is not empty. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "voluntary\n"})
+  void fencesPausedWriterWhoseNextNumberWasFreed(String notice) throws Exception {
     try (RepositoryWriter paused = start(Duration.ofHours(1))) {
       idle(paused, 3);
       String next = log.names().entry(Histories.lastSeq(store) + 1);
       try (RepositoryWriter other = open(OTHER, TakeoverTimeout.FORCED, Duration.ofHours(1))) {
         idle(other, 20);
       }
+      store.overwrite(
+          log.names().root() + "takeovers/00000000000000000001", ByteString.copyFromUtf8(notice));
       LogCompactor.compact(
           repository, Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
       assertThat(store.size(next)).isEmpty();
@@ -145,15 +155,6 @@ final class UpgradedFormatTest {
 
       assertThatThrownBy(() -> idle(paused, 1)).isInstanceOf(FencedException.class);
     }
-  }
-
-  @Test
-  void doesNotUpgradePlainRepositoryWhoseRootIsLost() throws Exception {
-    ObjectStore plain = new MemoryObjectStore();
-    Histories.write(plain, Histories.some(1), 10);
-    plain.delete(RepositoryRoot.NAME);
-
-    assertThat(Repository.openOrCreate(plain).root().requiresNotices()).isFalse();
   }
 
   @Test
@@ -203,7 +204,6 @@ final class UpgradedFormatTest {
   void keepsVersionWhenRootIsLost() throws Exception {
     start(Duration.ofHours(1)).close();
     store.delete(RepositoryRoot.NAME);
-    store.delete("features/notices"); // as in a repository that an earlier build has upgraded
 
     assertThat(Repository.openOrCreate(store).root().requiresNotices()).isTrue();
   }
@@ -212,7 +212,7 @@ final class UpgradedFormatTest {
   void leavesRepositoryWithBallotsUnchanged() throws Exception {
     Repository withBallots = Repository.openOrCreate(new BallotStore(new MemoryObjectStore()));
 
-    assertThat(withBallots.root().announceNotices()).isFalse();
+    assertThat(withBallots.root().require(Set.of())).isFalse();
     assertThat(withBallots.root().requiresNotices()).isFalse();
     assertThat(new UpgradeFormat(withBallots).run(Consent.NONE).shortfalls()).hasSize(1);
   }

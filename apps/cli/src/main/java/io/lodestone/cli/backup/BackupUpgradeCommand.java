@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Raises a repository's format version, so that its agents send fewer requests.",
-      "First update every Lodestone that uses the repository: builds without this command cannot open it afterwards. Then restart the agents.",
+      "An agent does that when it starts, so this is needed only for a repository that no updated agent has written.",
       "No backup is rewritten. A repository with ballots stays as it is, and the exit code is 3."
     },
     footerHeading = "%nExample:%n",

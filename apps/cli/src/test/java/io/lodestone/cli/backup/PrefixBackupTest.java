@@ -185,7 +185,7 @@ final class PrefixBackupTest {
     JsonNode verified = Cli.report("backup", "verify", "--repository", repository());
     assertThat(verified.path("intact").asBoolean()).isTrue();
     assertThat(Files.readString(folder.resolve("repository").resolve("repository.json")))
-        .contains("\"version\":4");
+        .contains("\"version\":12");
 
     assertThat(inside(lineage, "get", "/one/a", "--at", "4").out()).contains("first");
     assertThat(inside(lineage, "get", "/one/a", "--at", "8").out()).contains("second");

@@ -80,9 +80,7 @@ final class OperatedCluster implements AutoCloseable {
     if (inObjectStore) {
       disk = Optional.empty();
       bucket = Optional.of(OperatedBucket.start(Files.createDirectory(folder.resolve("s3"))));
-      try (Repository created = Repository.openOrCreate(store())) {
-        created.root().announceNotices(); // as init does
-      }
+      Repository.openOrCreate(store()).close(); // as init does
     } else {
       disk = Optional.of(SmallDisk.make(Files.createDirectory(folder.resolve("disk")), DISK_MIB));
       bucket = Optional.empty();

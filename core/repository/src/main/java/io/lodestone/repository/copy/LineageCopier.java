@@ -42,7 +42,7 @@ public final class LineageCopier {
         origin.isPresent() ? copy.origins().recorded(lineage) : Optional.empty();
     RepositoryCopyRun.Preparation notes =
         () -> {
-          copy.root().announce(original.root().version());
+          copy.root().require(original.root().contentFeatures());
           // Without the origin, a restore from the copy would not know of a loss of data.
           if (origin.isPresent() && copied.map(origin.get()::updates).orElse(true)) {
             copy.origins().record(lineage, origin.get());
@@ -56,13 +56,7 @@ public final class LineageCopier {
     new WriterSilence().await(copy, lineage, settings.holder(), settings.writer().clock());
     RepositoryCopyReport report =
         RepositoryCopyRun.copy(
-            original.log(lineage),
-            copy.log(lineage),
-            copy.root(),
-            lineage,
-            settings,
-            original.damage(),
-            notes);
+            original.log(lineage), copy.log(lineage), lineage, settings, original.damage(), notes);
     new OwnerRecords(original.origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
     new MemberChecks(copy.log(lineage)).replaceWith(members);
     if (origin.isPresent() && copied.isPresent() && origin.get().hasEndedLossOf(copied.get())) {

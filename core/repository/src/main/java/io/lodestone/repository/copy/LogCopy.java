@@ -59,7 +59,7 @@ import java.util.OptionalLong;
 final class LogCopy {
   private final EntryLog from;
   private final EntryLog to;
-  private final TakeoverNotices.Rule rule;
+
   private final ObjectCopier objects;
   private final SpanEndCopier slices;
   private final ReadAhead<OpenedObject<EntryHeader>> ahead;
@@ -97,7 +97,6 @@ final class LogCopy {
   LogCopy(
       EntryLog from,
       EntryLog to,
-      TakeoverNotices.Rule rule,
       ObjectPrefetcher ahead,
       ObjectCopier objects,
       SpanEndCopier slices,
@@ -107,7 +106,7 @@ final class LogCopy {
     this.settings = settings;
     this.from = from;
     this.to = to;
-    this.rule = rule;
+
     this.objects = objects;
     this.slices = slices;
     this.ahead = ReadAhead.entries(from);
@@ -307,7 +306,7 @@ final class LogCopy {
   private void create(Piece piece) throws IOException {
     long seq = piece.header.seq();
     if (durableEpoch != noticedEpoch) {
-      TakeoverNotices.leave(to, durableEpoch, rule.requiresNotices());
+      TakeoverNotices.leave(to, durableEpoch);
     }
     noticedEpoch = durableEpoch;
     OptionalLong replaced = reservation;

@@ -4,7 +4,6 @@ import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.ObjectPrefetcher;
-import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.LineageNotes;
 import io.lodestone.repository.write.FencedLogWriter;
@@ -37,7 +36,6 @@ public final class RepositoryCopyRun {
   public static RepositoryCopyReport copy(
       EntryLog from,
       EntryLog to,
-      TakeoverNotices.Rule rule,
       Lineage lineage,
       RepositoryCopySettings settings,
       DamageListener listener,
@@ -58,7 +56,7 @@ public final class RepositoryCopyRun {
         ObjectPrefetcher ahead = new ObjectPrefetcher(from, settings.parallel())) {
       ObjectCopier copies = new ObjectCopier(from, to, ahead, settings.progress());
       SpanEndCopier slices = new SpanEndCopier(from, to, writer, uploader);
-      LogCopy copy = new LogCopy(from, to, rule, ahead, copies, slices, settings, listener);
+      LogCopy copy = new LogCopy(from, to, ahead, copies, slices, settings, listener);
       copy.begin();
       preparation.run();
       // Asked only now, so that a span across the copy's end is copied, which compares the two.

@@ -8,6 +8,7 @@ import io.lodestone.api.Target;
 import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 
 /** Raises a repository's format version. The result says whether that has changed it. */
 public record UpgradeFormat(Repository repository) implements Operation<Plan, Boolean> {
@@ -18,7 +19,7 @@ public record UpgradeFormat(Repository repository) implements Operation<Plan, Bo
 
   @Override
   public Boolean act(Plan plan, Consent consent) throws IOException {
-    return repository.root().announceNotices();
+    return repository.root().require(Set.of());
   }
 
   @Override

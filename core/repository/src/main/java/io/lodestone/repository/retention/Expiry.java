@@ -72,7 +72,7 @@ public final class Expiry {
    * that the plan keeps can be restored; planning and expiring again finishes the work.
    */
   public static ExpiryReport run(Repository repository, ExpiryPlan plan) throws IOException {
-    repository.announceSpans();
+    repository.root().allowSpans();
     return new Expiry(repository.log(plan.lineage()), plan, repository.damage()).execute();
   }
 

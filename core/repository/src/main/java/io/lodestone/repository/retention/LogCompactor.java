@@ -83,7 +83,7 @@ public final class LogCompactor {
   public static CompactionReport compact(
       Repository repository, Lineage lineage, CompactionLevels levels, WriterSettings settings)
       throws IOException, InterruptedException {
-    repository.announceSpans();
+
     repository.announceContents();
     try (CompactionNotice notice =
             CompactionNotice.post(repository.log(lineage), settings.clock().instant());

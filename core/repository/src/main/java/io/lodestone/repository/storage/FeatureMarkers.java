@@ -18,13 +18,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class FeatureMarkers {
-  /** What a format version can add to version 2. */
-  enum Feature {
-    ENCRYPTION,
-    PREFIXES,
-    NOTICES,
-    BALLOTS
-  }
 
   public static final String FOLDER = "features/";
 

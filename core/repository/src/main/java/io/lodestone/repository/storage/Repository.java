@@ -18,6 +18,7 @@ import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,10 +125,11 @@ public final class Repository implements AutoCloseable {
 
   /** Writes {@code repository.json} again if it is missing or damaged. Costs one request if not. */
   public void repairRoot() throws IOException {
-    root.createOrRepair(
-        cipher.newest().isPresent()
-            ? RepositoryRoot.ENCRYPTED_VERSION
-            : RepositoryRoot.SPAN_VERSION);
+    root.createOrRepair(features());
+  }
+
+  private Set<Feature> features() {
+    return cipher.newest().isPresent() ? Set.of(Feature.ENCRYPTION) : Set.of();
   }
 
   /**
@@ -255,22 +257,12 @@ public final class Repository implements AutoCloseable {
   }
 
   /**
-   * Raises the format version, so that a program that knows no spans reports this, and does not
-   * miss the entries.
-   */
-  public void announceSpans() throws IOException {
-    root.announce(RepositoryRoot.SPAN_VERSION);
-  }
-
-  /**
-   * Raises the format version if contents are encrypted. A program that cannot decrypt then reports
-   * this, and nobody adds contents in the clear from now on.
+   * Raises the format version to one that writers use. With a keyset, nobody can add contents in
+   * the clear from now on.
    */
   public void announceContents() throws IOException {
     requireKeys();
-    if (cipher.newest().isPresent()) {
-      root.announce(RepositoryRoot.ENCRYPTED_VERSION);
-    }
+    root.require(features());
   }
 
   /** Fails if the repository is encrypted, and was opened without a keyset. */

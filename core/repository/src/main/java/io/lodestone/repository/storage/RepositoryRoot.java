@@ -1,5 +1,7 @@
 package io.lodestone.repository.storage;
 
+import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -8,7 +10,6 @@ import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.chain.Lineage;
-import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.Encryption;
@@ -18,42 +19,31 @@ import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
-import io.lodestone.repository.storage.FeatureMarkers.Feature;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads and writes {@code repository.json}, which names the format and its version. Every other
- * object has a version of its own, so backups can be read while this one is damaged or missing, and
- * a writer makes it again. {@link FeatureMarkers} keep concurrent changes from being lost.
- * Thread-safe.
+ * Reads and writes {@code repository.json}, whose version stands for a set of {@linkplain Feature
+ * features}. Every other object has a version of its own, so backups can be read while this one is
+ * damaged or missing, and a writer makes it again. {@link FeatureMarkers} keep concurrent changes
+ * from being lost.
+ *
+ * <p>Versions 1 to 5 have neither takeover notices nor ballots. They are read, and {@link #require}
+ * upgrades them, but they are never written. Thread-safe.
  */
-public final class RepositoryRoot implements TakeoverNotices.Rule {
-
+public final class RepositoryRoot {
   public static final String NAME = "repository.json";
 
-  /** The version from which spans may replace entries. */
-  public static final int SPAN_VERSION = 2;
-
-  /** The version in which contents may be encrypted. */
-  public static final int ENCRYPTED_VERSION = 3;
-
-  /** The version with histories of the keys below a prefix. */
-  public static final int PART_VERSION = 4;
-
-  /** The version with both encrypted contents and histories below a prefix. */
-  private static final int NEWEST_VERSION = 5;
-
-  /** Added to the version of a repository whose writers use ballots: 2 to 5 become 6 to 9. */
-  private static final int BALLOTS = 4;
-
-  /** Added instead if writers leave {@link TakeoverNotices}: 2 to 5 become 10 to 13. */
-  private static final int NOTICES = 8;
-
   private static final int FIRST_VERSION = 1;
+
+  /** The version without any feature, to which each adds its number. */
+  private static final int BASE_VERSION = 2;
+
+  private static final int NEWEST_VERSION = 13;
   private static final String FORMAT = "lodestone-repository";
   private static final int MAX_BYTES = 64 << 10;
 
@@ -61,12 +51,27 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
     Root {
       Objects.requireNonNull(format);
     }
+
+    static Root allowing(Set<Feature> features) {
+      int version = BASE_VERSION;
+      for (Feature feature : features) {
+        boolean replaced = feature == Feature.NOTICES && features.contains(Feature.BALLOTS);
+        version += replaced ? 0 : feature.number;
+      }
+      return new Root(FORMAT, version);
+    }
+
+    Set<Feature> features() {
+      int added = Math.max(version - BASE_VERSION, 0);
+      Set<Feature> features = EnumSet.allOf(Feature.class);
+      features.removeIf(feature -> (added & feature.number) == 0);
+      return features;
+    }
   }
 
   private final ObjectStore store;
   private final FeatureMarkers markers;
   private volatile boolean ballotsRecorded;
-  private volatile boolean noticesRecorded;
 
   public RepositoryRoot(ObjectStore store) {
     this.store = store;
@@ -79,7 +84,7 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
    */
   public Optional<Damage> check() throws IOException {
     try {
-      int unused = storedVersion();
+      Root unused = stored();
       return Optional.empty();
     } catch (LodestoneException e) {
       Damage damage = Damage.orRethrow(e);
@@ -100,109 +105,96 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
     return ballotsRecorded;
   }
 
-  /** Creates the object if it is missing or damaged, with {@code least} as its lowest version. */
-  public void createOrRepair(int least) throws IOException {
+  /** Creates the object with these features if it is missing or damaged. */
+  public void createOrRepair(Set<Feature> wanted) throws IOException {
     try {
-      int unused = storedVersion();
+      Root unused = stored();
       recordBallots();
     } catch (MissingObjectException e) {
-      create(least);
+      Root root = allowing(Sets.union(wanted, markers.read()), featuresInUse());
+      boolean unusedCreated = IdempotentCreate.create(store, NAME, HeaderJson.write(root));
+      Root unused = stored(); // This may be the result of another writer.
     } catch (CorruptDataException e) {
       if (!hasLineages()) {
         throw e;
       }
-      overwrite(least);
+      overwrite(wanted);
     }
-  }
-
-  /** Reads the result, which may be that of another writer. */
-  private void create(int least) throws IOException {
-    ByteString content = bytes(joined(versionInUse(), least), markers.read());
-    boolean unusedCreated = IdempotentCreate.create(store, NAME, content);
-    int unusedVersion = storedVersion();
   }
 
   private void recordBallots() throws IOException {
     if (store.usesBallots() && !ballotsRecorded) {
-      overwrite(FIRST_VERSION);
+      overwrite(Set.of());
     }
   }
 
   /**
-   * Writes the object with all that it allows now, {@code least}, and all marked features. This may
-   * undo the change of a concurrent writer. That writer has stored its marker before, so the
-   * markers are read again afterwards.
+   * Raises the version to one that writers use, and that allows these features besides its present
+   * ones. Returns false if it is such a version already.
    */
-  private void overwrite(int least) throws IOException {
-    if (store.usesBallots()) {
-      markers.add(Feature.BALLOTS);
+  @CanIgnoreReturnValue
+  public boolean require(Set<Feature> wanted) throws IOException {
+    Root present = present();
+    if (allowing(wanted, present.features()).equals(present)) {
+      return false;
+    }
+    overwrite(wanted);
+    return true;
+  }
+
+  /** Upgrades version 1, whose readers would miss the entries that a span replaces. */
+  public void allowSpans() throws IOException {
+    if (present().version() == FIRST_VERSION) {
+      overwrite(Set.of());
+    }
+  }
+
+  /**
+   * Marks the wanted features, and writes the object with all that are marked. This may undo the
+   * change of a concurrent writer. That writer has stored its markers before, so they are read
+   * again afterwards.
+   */
+  private void overwrite(Set<Feature> wanted) throws IOException {
+    for (Feature added : allowing(wanted, Set.of()).features()) {
+      markers.add(added);
     }
     Set<Feature> marked = markers.read();
     Set<Feature> written;
     do {
       written = marked;
-      store.overwrite(NAME, bytes(joined(version(), least), written));
+      store.overwrite(
+          NAME, HeaderJson.write(allowing(Sets.union(wanted, written), present().features())));
       marked = markers.read();
     } while (!written.containsAll(marked));
-    int unused = storedVersion();
+    Root unused = stored();
   }
 
   /** Makes a change again whose writer, or the writer that undid it, was killed halfway. */
   private void repairLostChange() throws IOException {
     Set<Feature> marked = markers.read();
-    if (marked.isEmpty()) {
-      return;
-    }
-    int version = version();
-    if (!bytes(version, marked).equals(bytes(version, Set.of()))) {
-      overwrite(version);
+    Set<Feature> present = marked.isEmpty() ? Set.of() : present().features();
+    if (!Root.allowing(Sets.union(marked, present)).equals(Root.allowing(present))) {
+      overwrite(Set.of());
     }
   }
 
-  /** The version of the contents, which is the same with ballots and without. */
-  public int version() throws IOException {
-    try {
-      return storedVersion();
-    } catch (MissingObjectException | CorruptDataException e) {
-      return versionInUse();
-    }
+  /** The version with both sets of features, and with the way in which this store is fenced. */
+  private Root allowing(Set<Feature> wanted, Set<Feature> present) {
+    Feature fencing = ballotsRecorded || store.usesBallots() ? Feature.BALLOTS : Feature.NOTICES;
+    return Root.allowing(Sets.union(Sets.union(wanted, present), Set.of(fencing)));
   }
 
-  @Override
+  /** The features of the contents, which a copy needs too. */
+  public Set<Feature> contentFeatures() throws IOException {
+    return Sets.intersection(present().features(), Set.of(Feature.ENCRYPTION, Feature.PREFIXES));
+  }
+
   public boolean requiresNotices() throws IOException {
-    int unused = version();
-    return noticesRecorded && !store.usesBallots();
-  }
-
-  /** Raises the version to one with takeover notices. Returns false if it has those or ballots. */
-  public boolean announceNotices() throws IOException {
-    int unused = version();
-    if (noticesRecorded || ballotsRecorded || store.usesBallots()) {
-      return false;
-    }
-    markers.add(Feature.NOTICES);
-    overwrite(SPAN_VERSION);
-    return true;
+    return present().features().contains(Feature.NOTICES) && !store.usesBallots();
   }
 
   public boolean isEncrypted() throws IOException {
-    int version = version();
-    return version == ENCRYPTED_VERSION || version == NEWEST_VERSION;
-  }
-
-  /** Raises the format version. Features that the present version allows stay allowed. */
-  public void announce(int version) throws IOException {
-    int now = version();
-    if (now >= joined(now, version)) {
-      return;
-    }
-    if (version == ENCRYPTED_VERSION || version == NEWEST_VERSION) {
-      markers.add(Feature.ENCRYPTION);
-    }
-    if (version >= PART_VERSION) {
-      markers.add(Feature.PREFIXES);
-    }
-    overwrite(version);
+    return present().features().contains(Feature.ENCRYPTION);
   }
 
   /**
@@ -214,7 +206,7 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
   public void requireConditions() throws IOException {
     repairLostChange();
     if (store.usesBallots()) {
-      int unused = version();
+      Root unused = present();
       recordBallots();
     } else if (IdempotentCreate.replaces(store, NAME, read())) {
       throw new LodestoneException(
@@ -225,21 +217,23 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
     }
   }
 
-  /** The lowest version that allows what both allow. */
-  private static int joined(int one, int other) {
-    boolean both =
-        Math.min(one, other) == ENCRYPTED_VERSION && Math.max(one, other) == PART_VERSION;
-    return both ? NEWEST_VERSION : Math.max(one, other);
+  /** The stored version, or else the one that the backups need. */
+  private Root present() throws IOException {
+    try {
+      return stored();
+    } catch (MissingObjectException | CorruptDataException e) {
+      return allowing(Set.of(), featuresInUse());
+    }
   }
 
-  private int storedVersion() throws IOException {
+  private Root stored() throws IOException {
     Root root = HeaderJson.read(Root.class, NAME, read());
     if (!root.format().equals(FORMAT) && hasLineages()) {
       throw CorruptionErrors.corrupt(NAME, 0, "it does not name the format");
     }
     if (!root.format().equals(FORMAT)
         || root.version() < FIRST_VERSION
-        || root.version() > NEWEST_VERSION + NOTICES) {
+        || root.version() > NEWEST_VERSION) {
       throw new UnsupportedFormatException(
           store.location()
               + " holds a "
@@ -249,41 +243,33 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
               + "; this release supports "
               + FORMAT
               + " up to version "
-              + (NEWEST_VERSION + NOTICES),
+              + NEWEST_VERSION,
           "use the release that wrote it, or a newer one");
     }
-    boolean notices = root.version() > NEWEST_VERSION + BALLOTS;
-    boolean ballots = !notices && root.version() > NEWEST_VERSION;
-    noticesRecorded = notices;
-    ballotsRecorded = ballots;
-    return root.version() - (notices ? NOTICES : 0) - (ballots ? BALLOTS : 0);
+    ballotsRecorded = root.features().contains(Feature.BALLOTS);
+    return root;
   }
 
-  /** The version that the newest base of each lineage needs. */
-  private int versionInUse() throws IOException {
-    int version = SPAN_VERSION;
+  /** The features that the newest base of each lineage needs. */
+  private Set<Feature> featuresInUse() throws IOException {
+    Set<Feature> features = EnumSet.noneOf(Feature.class);
     for (Lineage lineage : Repository.lineagesIn(store)) {
       EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
-      if (TakeoverNotices.areUsed(log)) {
-        noticesRecorded = true;
-      }
       Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, any -> true).newest();
-      if (newest.isPresent()) {
-        version = isEncrypted(log, newest.get()) ? joined(version, ENCRYPTED_VERSION) : version;
-        version = newest.get().prefix().isEmpty() ? version : joined(version, PART_VERSION);
+      if (newest.isPresent() && keyOf(log, newest.get()).isPresent()) {
+        features.add(Feature.ENCRYPTION);
+      }
+      if (newest.isPresent() && !newest.get().prefix().isEmpty()) {
+        features.add(Feature.PREFIXES);
       }
     }
-    return version;
+    return features;
   }
 
   /** Whether the newest point of this log is encrypted. Without a point, the version decides. */
   public boolean isEncrypted(EntryLog log) throws IOException {
     Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, first -> true).newest();
-    return newest.isPresent() ? isEncrypted(log, newest.get()) : isEncrypted();
-  }
-
-  private static boolean isEncrypted(EntryLog log, RecoverableRange range) throws IOException {
-    return keyOf(log, range).isPresent();
+    return newest.isPresent() ? keyOf(log, newest.get()).isPresent() : isEncrypted();
   }
 
   /** The key of the newest point in a range; empty if that is not encrypted. */
@@ -310,20 +296,5 @@ public final class RepositoryRoot implements TakeoverNotices.Rule {
     try (InputStream in = store.read(NAME, 0, MAX_BYTES)) {
       return ByteString.readFrom(in);
     }
-  }
-
-  private ByteString bytes(int least, Set<Feature> marked) {
-    int version = marked.contains(Feature.ENCRYPTION) ? joined(least, ENCRYPTED_VERSION) : least;
-    version = marked.contains(Feature.PREFIXES) ? joined(version, PART_VERSION) : version;
-    if (ballotsRecorded || store.usesBallots() || marked.contains(Feature.BALLOTS)) {
-      return bytes(version, BALLOTS);
-    }
-    return noticesRecorded || marked.contains(Feature.NOTICES)
-        ? bytes(version, NOTICES)
-        : HeaderJson.write(new Root(FORMAT, version));
-  }
-
-  private static ByteString bytes(int version, int feature) {
-    return HeaderJson.write(new Root(FORMAT, Math.max(version, SPAN_VERSION) + feature));
   }
 }

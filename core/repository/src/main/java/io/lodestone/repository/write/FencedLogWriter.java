@@ -8,6 +8,7 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.LiveLeases;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.format.BaseHeaderFields;
@@ -24,7 +25,6 @@ import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -62,9 +62,9 @@ public final class FencedLogWriter {
   /** An entry that is ready to be appended. */
   public record Sealed(EntryHeader header, SealedObject object) {}
 
-  private FencedLogWriter(
-      EntryLog log, Lineage lineage, EntryHeader claim, ChainLink last, boolean usesNotices) {
-    this.usesNotices = usesNotices;
+  private FencedLogWriter(EntryLog log, Lineage lineage, EntryHeader claim, ChainLink last) {
+    // The versions with ballots do not demand notices of other writers.
+    this.usesNotices = !log.store().usesBallots();
     this.log = log;
     this.lineage = lineage;
     this.epoch = claim.epoch();
@@ -98,15 +98,15 @@ public final class FencedLogWriter {
               before.map(ChainLink::of).orElse(ChainLink.START),
               claim);
       long seq = sealed.header.seq();
-      boolean notices = new RepositoryRoot(log.store()).requiresNotices();
-      TakeoverNotices.leave(log, sealed.header.epoch() - 1, notices);
+
+      TakeoverNotices.leave(log, sealed.header.epoch() - 1);
       if (!log.append(seq, sealed.object)) {
         checkNotClaimed(log.header(seq), lineage, timeout);
       } else if (log.isSpanned(seq) || log.hasEntryAfter(seq)) {
         checkFree(log, lineage, holder, timeout, clock);
       } else {
         return new FencedLogWriter(
-            log, lineage, sealed.header, new ChainLink(seq, sealed.object.hash()), notices);
+            log, lineage, sealed.header, new ChainLink(seq, sealed.object.hash()));
       }
     }
     throw new IOException(
@@ -330,8 +330,10 @@ public final class FencedLogWriter {
     return last;
   }
 
+  /** Where requests cost money, entries stand in for most heartbeats. */
   public Heartbeat.Place place() {
-    return new Heartbeat.Place(
-        log, epoch, last.seq(), usesNotices ? Optional.of(state().at()) : Optional.empty());
+    Optional<Instant> entryAt =
+        usesNotices && ReadAhead.isRemote(log) ? Optional.of(state().at()) : Optional.empty();
+    return new Heartbeat.Place(log, epoch, last.seq(), entryAt);
   }
 }

@@ -44,8 +44,7 @@ public final class Heartbeat {
   /**
    * The heartbeat's content, except for the time.
    *
-   * @param entryAt the time of the last entry, if all builds that open the repository take that as
-   *     a sign of life
+   * @param entryAt the time of the last entry, if it stands in for heartbeats
    */
   public record Place(EntryLog log, long epoch, long lastSeq, Optional<Instant> entryAt) {}
 

@@ -11,12 +11,13 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.point.ResumePosition;
+import io.lodestone.repository.storage.Feature;
 import io.lodestone.repository.storage.Repository;
-import io.lodestone.repository.storage.RepositoryRoot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,7 @@ public final class Writers {
       WriterSettings settings)
       throws IOException {
     repository.requireKeys();
-    repository.root().announce(RepositoryRoot.PART_VERSION);
+    repository.root().require(Set.of(Feature.PREFIXES));
     long history = Lineage.history(new ClusterId(clusterId), Optional.of(prefix));
     return open(repository, history, holder, timeout, settings);
   }
@@ -146,7 +147,7 @@ public final class Writers {
     repository.root().requireConditions();
     repository.announceContents();
     if (prefix.isPresent()) {
-      repository.root().announce(RepositoryRoot.PART_VERSION);
+      repository.root().require(Set.of(Feature.PREFIXES));
     }
     FencedLogWriter.checkFree(repository.log(damaged), damaged, holder, timeout, settings.clock());
     new CheckResults(repository.log(damaged)).addDamage(damage);
