@@ -33,7 +33,7 @@ final class AgentBuildsTest {
   void writeBackup() throws Exception {
     Histories.write(store, new LongHistory(1).nextStretch(), 50);
     repository = Repository.open(store);
-    builds = new AgentBuilds(new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE.toString()));
+    builds = new AgentBuilds(new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE));
   }
 
   @Test

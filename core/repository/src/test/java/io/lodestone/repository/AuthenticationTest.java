@@ -162,11 +162,7 @@ final class AuthenticationTest {
     assertRefused(
         () ->
             FencedLogWriter.claim(
-                log(KEYS),
-                LINEAGE,
-                Histories.HOLDER,
-                TakeoverTimeout.WHEN_SILENT,
-                Clock.systemUTC()));
+                log(KEYS), Histories.HOLDER, TakeoverTimeout.WHEN_SILENT, Clock.systemUTC()));
     assertThat(log(KEYS).lastSeq()).hasValue(last + 1);
   }
 
@@ -385,7 +381,7 @@ final class AuthenticationTest {
   }
 
   private EntryLog log(ContentCipher keys) {
-    return new EntryLog(store, keys, LINEAGE.toString());
+    return new EntryLog(store, keys, LINEAGE);
   }
 
   private State restore(ContentCipher keys, long revision) throws Exception {

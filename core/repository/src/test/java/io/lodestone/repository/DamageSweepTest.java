@@ -186,7 +186,7 @@ final class DamageSweepTest {
 
   /** Works out from the content of the intact objects which revisions need the damaged one. */
   private Set<Long> possibleWithout(String damaged) throws Exception {
-    EntryLog log = new EntryLog(intact, ContentCipher.NONE, LINEAGE.toString());
+    EntryLog log = new EntryLog(intact, ContentCipher.NONE, LINEAGE);
     Set<Long> possible = new TreeSet<>();
     boolean continuous = false;
     long standing = 0;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.contents.KeyVersion;
@@ -252,7 +253,7 @@ final class DamageTest {
 
   private List<String> problems() throws Exception {
     return RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems().stream()
-        .map(VerifyReport.Problem::object)
+        .map(Damage::object)
         .toList();
   }
 

@@ -111,7 +111,7 @@ final class DeleteMarkersTest {
         expected.add(seq);
       }
     }
-    EntryLog log = new EntryLog(bucket, ContentCipher.NONE, LINEAGE.toString());
+    EntryLog log = new EntryLog(bucket, ContentCipher.NONE, LINEAGE);
     List<Long> all = new ArrayList<>();
     List<Long> first = new ArrayList<>();
 

@@ -8,6 +8,7 @@ import io.lodestone.api.Consent;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Shortfall;
 import io.lodestone.repository.FaultyStore.Died;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.describe.RepositoryDescriber;
 import io.lodestone.repository.describe.RepositoryDescription;
@@ -32,7 +33,6 @@ import io.lodestone.repository.retention.RetentionPolicy.Rule;
 import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verify.RepositoryVerifier;
-import io.lodestone.repository.verify.VerifyReport;
 import io.lodestone.repository.verify.VerifyReport.Progress;
 import io.lodestone.repository.write.RepositoryWriter;
 import io.lodestone.revisions.RevisionRecord;
@@ -435,8 +435,7 @@ final class ExpiryTest {
     }
     promised.add(end);
     RecoveryPointIndex all =
-        RecoveryPointIndex.read(
-            new EntryLog(whole, ContentCipher.NONE, Histories.LINEAGE.toString()));
+        RecoveryPointIndex.read(new EntryLog(whole, ContentCipher.NONE, Histories.LINEAGE));
     for (Instant point : promised) {
       Optional<Long> expected = ifKnown(() -> all.revisionAt(point, Instant.MAX));
       if (expected.isPresent()) {
@@ -503,7 +502,7 @@ final class ExpiryTest {
     return rows;
   }
 
-  private static List<VerifyReport.Problem> verify(ObjectStore store) throws Exception {
+  private static List<Damage> verify(ObjectStore store) throws Exception {
     return RepositoryVerifier.verify(Repository.open(store), Progress.NONE).problems();
   }
 

@@ -56,7 +56,7 @@ final class Forger {
   }
 
   private EntryLog log() {
-    return new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE.toString());
+    return new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE);
   }
 
   ByteString bytes(String name) throws IOException {

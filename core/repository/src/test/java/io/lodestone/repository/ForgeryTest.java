@@ -203,7 +203,7 @@ final class ForgeryTest {
       OriginFinder.record(repository, LINEAGE, "host");
       new Successions(repository).recordRestore(LINEAGE, 65, Clock.systemUTC());
       VerifyReport unused = RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE);
-      log = new EntryLog(store, KEYS, LINEAGE.toString());
+      log = new EntryLog(store, KEYS, LINEAGE);
     }
 
     <T> T any(List<T> all) {
@@ -339,7 +339,7 @@ final class ForgeryTest {
           return "";
         }
         case ADD_NOTE -> {
-          new LineageNotes(new EntryLog(store, ContentCipher.NONE, LINEAGE.toString()))
+          new LineageNotes(new EntryLog(store, ContentCipher.NONE, LINEAGE))
               .append(MemberList.SERIES, members("http://192.0.2.1:2380"));
           return "";
         }

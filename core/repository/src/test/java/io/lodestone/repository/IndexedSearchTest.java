@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.contents.BackupContents;
 import io.lodestone.repository.contents.KeyChange;
@@ -27,7 +28,6 @@ import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verify.RepositoryVerifier;
-import io.lodestone.repository.verify.VerifyReport;
 import io.lodestone.repository.verify.VerifyReport.Progress;
 import io.lodestone.repository.write.WriterSettings;
 import io.lodestone.revisions.RevisionRecord;
@@ -308,7 +308,7 @@ final class IndexedSearchTest {
       store.overwrite(name, withoutKeys(store, name, KEYSET));
     }
     assertThat(RepositoryVerifier.verify(Repository.open(store, KEYSET), Progress.NONE).problems())
-        .extracting(VerifyReport.Problem::object)
+        .extracting(Damage::object)
         .containsAll(names);
   }
 
@@ -317,7 +317,7 @@ final class IndexedSearchTest {
   void neverReturnsRowOfDamagedFrame(boolean encrypted) throws Exception {
     ContentCipher cipher = encrypted ? KEYSET : ContentCipher.NONE;
     ObjectStore store = HISTORY.store(cipher, SETTINGS);
-    String part = Harm.names(store, NAMES.setsOf(2)).get(0);
+    String part = Harm.names(store, NAMES.parts() + "00000000000000000002-").get(0);
     ByteString bytes = bytes(store, part);
     for (int at = 500; at < bytes.size(); at += 1000) {
       bytes = flipped(bytes, at);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.FaultyStore.Died;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
@@ -115,7 +116,7 @@ final class LogCompactionTest {
     compact(store, HIGHER);
     assertThat(count(store, NAMES.spans())).isLessThan(spans);
     checkSame(store);
-    assertThat(compact(store, HIGHER)).isEqualTo(new CompactionReport(0, 0, 0));
+    assertThat(compact(store, HIGHER)).isEqualTo(new CompactionReport(0, 0, 0, List.of()));
   }
 
   @Test
@@ -189,7 +190,7 @@ final class LogCompactionTest {
   @Test
   void aRunWhoseClockIsWrongIsNotTakenForOneThatDied() throws Exception {
     ObjectStore store = written();
-    EntryLog log = new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE.toString());
+    EntryLog log = new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE);
     Instant now = Instant.parse("2026-06-01T00:00:00Z");
     for (Instant wrong : List.of(Instant.EPOCH, Instant.parse("2031-01-01T00:00:00Z"))) {
       try (CompactionNotice behind = CompactionNotice.post(log, wrong);
@@ -383,7 +384,7 @@ final class LogCompactionTest {
   }
 
   private static List<String> problems(ObjectStore store) throws Exception {
-    return verify(store).problems().stream().map(VerifyReport.Problem::object).toList();
+    return verify(store).problems().stream().map(Damage::object).toList();
   }
 
   @Test

@@ -73,8 +73,7 @@ final class RetentionSafetyTest {
   }
 
   private void damage(Harm harm, long seq) throws IOException {
-    harm.apply(
-        store, new EntryLog(store, ContentCipher.NONE, lineage.toString()).names().entry(seq));
+    harm.apply(store, new EntryLog(store, ContentCipher.NONE, lineage).names().entry(seq));
   }
 
   private void assertRestores(long revision) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.journal.JournalLocation;
@@ -43,7 +44,7 @@ final class StoredNotesTest {
           return "s3://backups"; // Other stores have no bucket check.
         }
       };
-  private final EntryLog log = new EntryLog(store, ContentCipher.NONE, LINEAGE);
+  private final EntryLog log = new EntryLog(store, ContentCipher.NONE, new Lineage(0xa2, 1));
   private final LineageNotes notes = new LineageNotes(log);
 
   @Test

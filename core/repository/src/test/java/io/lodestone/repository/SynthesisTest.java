@@ -217,7 +217,7 @@ final class SynthesisTest {
   void aBaseWithOtherRowsIsNotProved() throws Exception {
     ObjectStore store = new MemoryObjectStore();
     Histories.write(store, Histories.some(46), 5);
-    EntryLog log = new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE.toString());
+    EntryLog log = new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE);
     long last = log.lastSeq().orElseThrow();
     BaseSynthesis synthesis = new BaseSynthesis(log, log.header(last).state(), last, folder);
     assertThatThrownBy(() -> synthesis.prove(log.read(2)))

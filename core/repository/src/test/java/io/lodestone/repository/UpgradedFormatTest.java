@@ -70,8 +70,7 @@ final class UpgradedFormatTest {
           return super.list(prefix, startAfter);
         }
       };
-  private final EntryLog log =
-      new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE.toString());
+  private final EntryLog log = new EntryLog(store, ContentCipher.NONE, Histories.LINEAGE);
   private Repository repository;
 
   @BeforeEach

@@ -92,8 +92,7 @@ public final class DeleteMarkersBench {
     try (Repository repository = setup.open(CLEAN);
         ObjectStore clean = setup.store(CLEAN);
         ObjectStore marked = setup.store(MARKED)) {
-      EntryLog log =
-          new EntryLog(clean, ContentCipher.NONE, repository.lineages().get(0).toString());
+      EntryLog log = new EntryLog(clean, ContentCipher.NONE, repository.lineages().get(0));
       names = log.names();
       long first = appendSpans(log);
       // A claim moves the heartbeat past the spans, where an agent's would be.

@@ -153,7 +153,7 @@ public final class SimulatedAgent {
       String source = sourceOf(settings);
       boolean unusedOrigin = OriginFinder.record(repository, lineage, source);
       CheckResults checks =
-          new CheckResults(new EntryLog(world.bucket, ContentCipher.NONE, lineage.toString()));
+          new CheckResults(new EntryLog(world.bucket, ContentCipher.NONE, lineage));
       if (cluster.fenced || checks.audit().filter(CheckResults.Audit::sourceFenced).isPresent()) {
         // An audit takes long, and matters here only for its record of the fence.
         BackupVerdict unused =

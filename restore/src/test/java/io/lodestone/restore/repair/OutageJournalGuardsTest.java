@@ -100,7 +100,7 @@ final class OutageJournalGuardsTest extends RepairFixture implements RecoveryLis
     OutageJournals.Found found = find(lineage).get(0);
     assertThat(store(found)).isEmpty();
     assertThat(
-            new EntryLog(world.bucket, ContentCipher.NONE, lineage.toString())
+            new EntryLog(world.bucket, ContentCipher.NONE, lineage)
                 .writer()
                 .orElseThrow()
                 .released())

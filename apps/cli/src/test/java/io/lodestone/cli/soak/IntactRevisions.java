@@ -27,7 +27,7 @@ final class IntactRevisions {
   private IntactRevisions() {}
 
   static RangeSet<Long> of(ObjectStore store, Lineage lineage) throws IOException {
-    EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+    EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage);
     RangeSet<Long> revisions = TreeRangeSet.create();
     OptionalLong first = OptionalLong.empty();
     long last = log.lastKnownSeq().orElse(0);

@@ -21,6 +21,7 @@ import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.describe.RepositoryDescriber;
@@ -223,7 +224,7 @@ final class OperatorsPromises {
   /** Whether the objects suffice for the last revision that a lineage has. */
   private boolean isRestorable(Lineage lineage) throws IOException {
     try (ObjectStore store = cluster.store()) {
-      EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+      EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage);
       Optional<EntryHeader> last =
           log.lastKnownSeq().isEmpty()
               ? Optional.empty()
@@ -381,7 +382,7 @@ final class OperatorsPromises {
     try (Repository repository = cluster.repository()) {
       // Only reading every object finds a flipped bit. The agent then has to begin again.
       for (Lineage log : present(repository)) {
-        List<VerifyReport.Problem> problems =
+        List<Damage> problems =
             RepositoryVerifier.verify(repository, log, VerifyReport.Progress.NONE).problems();
         if (!damage.hasHarmed(log)) {
           assertThat(problems)

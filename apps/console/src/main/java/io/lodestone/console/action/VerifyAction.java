@@ -3,6 +3,7 @@ package io.lodestone.console.action;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.describe.RepositoryDescriber;
 import io.lodestone.repository.describe.RepositoryDescription;
@@ -50,7 +51,7 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
             lineage,
             (objects, bytes) -> runner.progress(read(objects, bytes) + " read"));
     if (!report.isIntact()) {
-      VerifyReport.Problem first = report.problems().get(0);
+      Damage first = report.problems().get(0);
       throw new LodestoneException(
           "found damage in "
               + Formats.count(report.problems().size(), "place")

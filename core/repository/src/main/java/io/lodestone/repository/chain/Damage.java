@@ -56,4 +56,19 @@ public record Damage(String object, String message) {
   public static Damage orRethrow(LodestoneException failure) {
     return of(failure).orElseThrow(() -> failure);
   }
+
+  /** Reads from a repository. */
+  public interface Reading<T> {
+    Optional<T> run() throws IOException;
+  }
+
+  /** The result of a reading; empty if it meets damage. */
+  public static <T> Optional<T> ifIntact(Reading<T> reading) throws IOException {
+    try {
+      return reading.run();
+    } catch (LodestoneException e) {
+      Damage unused = orRethrow(e);
+      return Optional.empty();
+    }
+  }
 }

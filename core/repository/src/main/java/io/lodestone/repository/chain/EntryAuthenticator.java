@@ -154,7 +154,8 @@ final class EntryAuthenticator {
     ChainLink link = new ChainLink(entry.header().firstSeq() - 1, entry.header().previous());
     return link.seq() < 1
         ? Optional.empty()
-        : intact(link.seq()).filter(earlier -> ChainLink.of(earlier).equals(link));
+        : Damage.ifIntact(() -> Optional.of(stored.read(link.seq())))
+            .filter(earlier -> ChainLink.of(earlier).equals(link));
   }
 
   private boolean isPlainHeader(OpenedObject<EntryHeader> entry) throws IOException {
@@ -215,15 +216,6 @@ final class EntryAuthenticator {
       return Optional.of(false);
     } finally {
       entries.discard();
-    }
-  }
-
-  private Optional<OpenedObject<EntryHeader>> intact(long seq) throws IOException {
-    try {
-      return Optional.of(stored.read(seq));
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      return Optional.empty();
     }
   }
 }

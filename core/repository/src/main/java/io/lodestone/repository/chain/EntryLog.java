@@ -55,6 +55,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
 
   private final ObjectStore store;
   private final ContentCipher cipher;
+  private final Lineage lineage;
   private final LineageObjectNames names;
   private final Optional<EntryAuthenticator> authenticator;
   private volatile Optional<Spans> spans = Optional.empty();
@@ -65,10 +66,11 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   /**
    * @param cipher encrypts what is written to this log, and decrypts what is read
    */
-  public EntryLog(ObjectStore store, ContentCipher cipher, String lineage) {
+  public EntryLog(ObjectStore store, ContentCipher cipher, Lineage lineage) {
     this.store = store;
     this.cipher = cipher;
-    this.names = new LineageObjectNames(lineage);
+    this.lineage = lineage;
+    this.names = new LineageObjectNames(lineage.toString());
     this.authenticator =
         cipher.requiresAuthentication()
             ? Optional.of(
@@ -84,7 +86,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   public EntryLog unauthenticated() {
     return authenticator.isEmpty()
         ? this
-        : new EntryLog(store, cipher.allowingUnauthenticated(), names.lineage());
+        : new EntryLog(store, cipher.allowingUnauthenticated(), lineage);
   }
 
   /**
@@ -99,7 +101,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
 
   /** The same log without what this one remembers, and without any copies or patches. */
   public EntryLog reopened() {
-    return new EntryLog(store, cipher, names.lineage());
+    return new EntryLog(store, cipher, lineage);
   }
 
   public LineageObjectNames names() {
@@ -107,7 +109,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   }
 
   public Lineage lineage() {
-    return Lineage.parse(names().lineage()).orElseThrow();
+    return lineage;
   }
 
   public ObjectStore store() {
@@ -195,12 +197,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
 
   /** Like {@link #header}, but empty if the object is missing or its header is damaged. */
   public Optional<EntryHeader> readableHeader(long seq) throws IOException {
-    try {
-      return Optional.of(header(seq));
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      return Optional.empty();
-    }
+    return Damage.ifIntact(() -> Optional.of(header(seq)));
   }
 
   /** The first readable header of the entries {@code [from, to]}; empty if there is none. */

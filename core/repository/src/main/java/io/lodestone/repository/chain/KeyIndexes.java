@@ -59,10 +59,6 @@ public final class KeyIndexes {
   /** The blocks of a sorted index, and those among them that the search needs. */
   private record Answer(List<IndexedBlock> blocks, BitSet needed) {}
 
-  interface Reading<T> {
-    Optional<T> run() throws IOException;
-  }
-
   /**
    * @param search what is still needed; it may need less as the search goes on, but never more
    */
@@ -204,7 +200,7 @@ public final class KeyIndexes {
   }
 
   /** Returns empty if an index, or what it names, turns out to be missing, damaged or forged. */
-  static <T> Optional<T> ifUsable(String index, Reading<T> reading) throws IOException {
+  static <T> Optional<T> ifUsable(String index, Damage.Reading<T> reading) throws IOException {
     try {
       return reading.run();
     } catch (MissingObjectException e) {

@@ -103,11 +103,6 @@ public record LineageObjectNames(String lineage) {
     return root() + "parts/";
   }
 
-  /** The prefix of the names of all sets that were written for entry {@code seq}. */
-  public String setsOf(long seq) {
-    return parts() + digits(seq) + "-";
-  }
-
   /**
    * A name that sorts after every name below {@code directory} that begins with a number up to
    * {@code seq}.

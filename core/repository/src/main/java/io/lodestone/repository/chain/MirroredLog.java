@@ -42,7 +42,7 @@ public final class MirroredLog extends EntryLog {
   private final List<EntryHeader> avoided = new CopyOnWriteArrayList<>();
 
   public MirroredLog(EntryLog log, Mirrors mirrors) {
-    super(log.store(), log.cipher(), log.names().lineage());
+    super(log.store(), log.cipher(), log.lineage());
     this.mirrors = mirrors;
   }
 
@@ -120,7 +120,7 @@ public final class MirroredLog extends EntryLog {
 
   private <T> Optional<T> fromCopy(Reading<T> reading, Optional<Damage> damage) throws IOException {
     for (EntryLog copy : mirrors.open()) {
-      Optional<T> found = intact(reading, copy);
+      Optional<T> found = Damage.ifIntact(() -> reading.from(copy));
       if (found.isPresent()) {
         if (damage.isPresent()) {
           mirrors.used(copy, damage.get());
@@ -129,14 +129,5 @@ public final class MirroredLog extends EntryLog {
       }
     }
     return Optional.empty();
-  }
-
-  private static <T> Optional<T> intact(Reading<T> reading, EntryLog copy) throws IOException {
-    try {
-      return reading.from(copy);
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      return Optional.empty();
-    }
   }
 }

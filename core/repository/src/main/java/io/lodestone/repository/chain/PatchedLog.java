@@ -22,7 +22,7 @@ public final class PatchedLog extends EntryLog {
   private final NavigableMap<Long, OpenedObject<EntryHeader>> byLastSeq = new TreeMap<>();
 
   public PatchedLog(EntryLog log, List<OpenedObject<EntryHeader>> patches) {
-    super(log.store(), log.cipher(), log.names().lineage());
+    super(log.store(), log.cipher(), log.lineage());
     this.log = log;
     patches.forEach(patch -> byLastSeq.put(patch.header().seq(), patch));
   }

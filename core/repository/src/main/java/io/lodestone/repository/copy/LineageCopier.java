@@ -56,7 +56,7 @@ public final class LineageCopier {
     new WriterSilence().await(copy, lineage, settings.holder(), settings.writer().clock());
     RepositoryCopyReport report =
         RepositoryCopyRun.copy(
-            original.log(lineage), copy.log(lineage), lineage, settings, original.damage(), notes);
+            original.log(lineage), copy.log(lineage), settings, original.damage(), notes);
     new OwnerRecords(original.origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
     new MemberChecks(copy.log(lineage)).replaceWith(members);
     if (origin.isPresent() && copied.isPresent() && origin.get().hasEndedLossOf(copied.get())) {

@@ -385,7 +385,7 @@ final class LogCopy {
   private LodestoneException diverged(long seq) {
     return new LodestoneException(
         "lineage "
-            + to.names().lineage()
+            + to.lineage()
             + " at "
             + to.store().location()
             + " is not a copy of the one at "
@@ -399,10 +399,7 @@ final class LogCopy {
 
   private LodestoneException overtaken() {
     return new LodestoneException(
-        "another process is writing lineage "
-            + to.names().lineage()
-            + " at "
-            + to.store().location(),
+        "another process is writing lineage " + to.lineage() + " at " + to.store().location(),
         "run only one copy at a time, and do not let an agent write to the copy; then"
             + " copy again");
   }

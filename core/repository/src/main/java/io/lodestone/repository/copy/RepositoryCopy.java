@@ -103,7 +103,7 @@ public record RepositoryCopy(
     }
     Set<Optional<Encryption>> ownKeys = newestKeys(own, original::log);
     Set<Optional<Encryption>> otherKeys =
-        newestKeys(there, one -> new EntryLog(store, ContentCipher.NONE, one.toString()));
+        newestKeys(there, one -> new EntryLog(store, ContentCipher.NONE, one));
     if (!ownKeys.isEmpty() && !otherKeys.isEmpty() && Collections.disjoint(ownKeys, otherKeys)) {
       throw new LodestoneException(
           store.location()

@@ -2,7 +2,6 @@ package io.lodestone.repository.copy;
 
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.LineageNotes;
@@ -36,7 +35,6 @@ public final class RepositoryCopyRun {
   public static RepositoryCopyReport copy(
       EntryLog from,
       EntryLog to,
-      Lineage lineage,
       RepositoryCopySettings settings,
       DamageListener listener,
       Preparation preparation)
@@ -48,8 +46,7 @@ public final class RepositoryCopyRun {
       return new RepositoryCopyReport(0, 0, 0, 0, 0, 0);
     }
     WriterSettings writer = settings.writer();
-    FencedLogWriter.checkFree(
-        to, lineage, settings.holder(), TakeoverTimeout.WHEN_SILENT, writer.clock());
+    FencedLogWriter.checkFree(to, settings.holder(), TakeoverTimeout.WHEN_SILENT, writer.clock());
     ScheduledExecutorService beats =
         Executors.newSingleThreadScheduledExecutor(Threads.daemons("repository-heartbeat"));
     try (PartUploader uploader = new PartUploader(to.store(), writer.uploads());

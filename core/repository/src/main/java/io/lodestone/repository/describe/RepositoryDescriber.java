@@ -8,7 +8,6 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.describe.RepositoryDescription.BaseDescription;
-import io.lodestone.repository.describe.RepositoryDescription.Expired;
 import io.lodestone.repository.describe.RepositoryDescription.Gap;
 import io.lodestone.repository.describe.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.describe.RepositoryDescription.Range;
@@ -52,14 +51,17 @@ public final class RepositoryDescriber {
   public static LineageDescription describe(Repository repository, Lineage lineage)
       throws IOException {
     ObjectStore store = repository.store();
-    EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+    EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage);
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
     Optional<String> successor =
         recoveryPoints.lastSeq() == 0
             ? Optional.empty()
             : log.readableHeader(recoveryPoints.lastSeq()).flatMap(EntryHeader::successor);
     LongSummaryStatistics sizes = sizes(log);
-    List<Gap> missing = gaps(recoveryPoints.recoverable());
+    List<Gap> missing =
+        gaps(
+            recoveryPoints.recoverable(),
+            before -> before.silentFrom().isEmpty() && before.cutBy().isEmpty());
     Set<Long> starts = missing.isEmpty() ? Set.of() : startRevisions(store, lineage);
     Predicate<Gap> skipped = gap -> starts.contains(gap.lastRevision() + 1);
     return new LineageDescription(
@@ -70,7 +72,7 @@ public final class RepositoryDescriber {
             .flatMap(BaseHeaderFields::prefix),
         restorable(recoveryPoints),
         missing.stream().filter(skipped.negate()).toList(),
-        expired(recoveryPoints.recoverable()),
+        gaps(recoveryPoints.recoverable(), before -> before.silentFrom().isPresent()),
         recoveryPoints.recoverable().stream().map(stretch -> base(stretch.base())).toList(),
         log.writer(),
         successor,
@@ -88,8 +90,7 @@ public final class RepositoryDescriber {
     Set<Long> starts = new HashSet<>();
     for (int timeline = 1; timeline <= lineage.timeline(); timeline++) {
       EntryLog log =
-          new EntryLog(
-              store, ContentCipher.NONE, new Lineage(lineage.clusterId(), timeline).toString());
+          new EntryLog(store, ContentCipher.NONE, new Lineage(lineage.clusterId(), timeline));
       new ClusterStarts(log).list().forEach(start -> starts.add(start.startRevision()));
     }
     return starts;
@@ -170,14 +171,14 @@ public final class RepositoryDescriber {
         after.to());
   }
 
-  private static List<Gap> gaps(List<RecoverableRange> stretches) {
+  /** The gaps that follow the chosen ranges. */
+  private static List<Gap> gaps(
+      List<RecoverableRange> stretches, Predicate<RecoverableRange> chosen) {
     List<Gap> gaps = new ArrayList<>();
     for (int i = 1; i < stretches.size(); i++) {
       RecoverableRange before = stretches.get(i - 1);
       RecoverableRange after = stretches.get(i);
-      if (RecoveryPointIndex.isGap(before, after)
-          && before.silentFrom().isEmpty()
-          && before.cutBy().isEmpty()) {
+      if (RecoveryPointIndex.isGap(before, after) && chosen.test(before)) {
         gaps.add(
             new Gap(
                 before.end().revision() + 1,
@@ -187,23 +188,6 @@ public final class RepositoryDescriber {
       }
     }
     return gaps;
-  }
-
-  private static List<Expired> expired(List<RecoverableRange> stretches) {
-    List<Expired> expired = new ArrayList<>();
-    for (int i = 1; i < stretches.size(); i++) {
-      RecoverableRange before = stretches.get(i - 1);
-      RecoverableRange after = stretches.get(i);
-      if (RecoveryPointIndex.isGap(before, after) && before.silentFrom().isPresent()) {
-        expired.add(
-            new Expired(
-                before.end().revision() + 1,
-                after.firstRevision() - 1,
-                before.end().at(),
-                after.base().state().at()));
-      }
-    }
-    return expired;
   }
 
   private static BaseDescription base(EntryHeader header) {

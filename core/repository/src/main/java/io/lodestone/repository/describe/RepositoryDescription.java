@@ -37,7 +37,7 @@ public record RepositoryDescription(String location, List<LineageDescription> li
       Optional<ByteString> prefix,
       List<Range> ranges,
       List<Gap> gaps,
-      List<Expired> expired,
+      List<Gap> expired,
       List<BaseDescription> bases,
       Optional<WriterStatus> writer,
       Optional<String> successor,
@@ -52,34 +52,6 @@ public record RepositoryDescription(String location, List<LineageDescription> li
       bases = List.copyOf(bases);
       skipped = List.copyOf(skipped);
     }
-
-    /** Describes a lineage without skipped revisions. */
-    public LineageDescription(
-        Lineage lineage,
-        Optional<ByteString> prefix,
-        List<Range> ranges,
-        List<Gap> gaps,
-        List<Expired> expired,
-        List<BaseDescription> bases,
-        Optional<WriterStatus> writer,
-        Optional<String> successor,
-        long lastSeq,
-        long objects,
-        long storedBytes) {
-      this(
-          lineage,
-          prefix,
-          ranges,
-          gaps,
-          expired,
-          bases,
-          writer,
-          successor,
-          lastSeq,
-          objects,
-          storedBytes,
-          List.of());
-    }
   }
 
   /**
@@ -88,10 +60,7 @@ public record RepositoryDescription(String location, List<LineageDescription> li
    */
   public record Range(long firstRevision, long lastRevision, Instant from, Instant to) {}
 
-  /** The revisions [firstRevision, lastRevision] have expired. */
-  public record Expired(long firstRevision, long lastRevision, Instant after, Instant before) {}
-
-  /** The revisions [firstRevision, lastRevision] were never captured. */
+  /** The revisions [firstRevision, lastRevision] cannot be restored. */
   public record Gap(long firstRevision, long lastRevision, Instant after, Instant before) {}
 
   /**

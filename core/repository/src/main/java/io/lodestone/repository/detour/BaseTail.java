@@ -1,7 +1,6 @@
 package io.lodestone.repository.detour;
 
 import io.lodestone.api.LeaseId;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
@@ -89,11 +88,6 @@ final class BaseTail {
     if (base.base().orElseThrow().side().leases() == 0) {
       return Optional.of(Map.of());
     }
-    try {
-      return Optional.of(LiveLeases.load(log, base).live());
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      return Optional.empty();
-    }
+    return Damage.ifIntact(() -> Optional.of(LiveLeases.load(log, base).live()));
   }
 }

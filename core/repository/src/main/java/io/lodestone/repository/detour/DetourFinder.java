@@ -96,7 +96,7 @@ final class DetourFinder {
 
   private Optional<RecoveryPointIndex> fromOtherTimeline(long revision) throws IOException {
     damage.addAll(index.damage());
-    Lineage lineage = Lineage.parse(index.log().names().lineage()).orElseThrow();
+    Lineage lineage = index.log().lineage();
     for (EntryLog log :
         damage.isEmpty() ? List.<EntryLog>of() : new Origins(index.log()).sameHistory(lineage)) {
       DetourFinder other = new DetourFinder(log, listener);
@@ -109,7 +109,7 @@ final class DetourFinder {
             "revision "
                 + revision
                 + " is read from lineage "
-                + log.names().lineage()
+                + log.lineage()
                 + " instead. Its keys are exact; leases, users and roles may be from a later time");
         return route;
       }
@@ -148,11 +148,7 @@ final class DetourFinder {
             .filter(damage::contains)
             .orElse(damage.iterator().next());
     String message =
-        wanted
-            + " of lineage "
-            + index.log().names().lineage()
-            + " cannot be restored: "
-            + cause.message();
+        wanted + " of lineage " + index.log().lineage() + " cannot be restored: " + cause.message();
     if (nearest.isEmpty()) {
       return DamageErrors.nothingIntact(message);
     }

@@ -178,13 +178,10 @@ final class LogWalk {
 
   /** With a keyset, the header of a damaged entry proves nothing: a forger may have written it. */
   private boolean isCredible(EntryHeader header) throws IOException {
-    try {
-      return !log.cipher().requiresAuthentication()
-          || log.read(header.seq()).header().equals(header);
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      return false;
-    }
+    return !log.cipher().requiresAuthentication()
+        || Damage.ifIntact(() -> Optional.of(log.read(header.seq()).header()))
+            .filter(header::equals)
+            .isPresent();
   }
 
   /** Whether a later entry begins exactly where the last one has ended. */

@@ -27,9 +27,9 @@ public final class RestorePlanner {
   private long objects;
   private long bytes;
 
-  public RestorePlanner(EntryLog log, Lineage lineage) {
+  public RestorePlanner(EntryLog log) {
     this.log = log;
-    this.lineage = lineage;
+    this.lineage = log.lineage();
   }
 
   /**

@@ -1,9 +1,6 @@
 package io.lodestone.repository.files;
 
-import io.lodestone.repository.format.HeaderJson;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,16 +17,11 @@ public record EnabledUnitsNote(List<String> units) {
 
   /** Reads the note among the files of a set. A set without one has no units. */
   public static EnabledUnitsNote in(List<KeptFile> files) {
-    return files.stream()
-        .filter(file -> file.path().equals(PATH))
-        .findFirst()
-        .flatMap(KeptFile::content)
-        .map(json -> HeaderJson.read(EnabledUnitsNote.class, PATH, json))
+    return KeptFile.readNote(files, PATH, EnabledUnitsNote.class)
         .orElse(new EnabledUnitsNote(List.of()));
   }
 
   public KeptFile toFile() {
-    String json = Base64.getEncoder().encodeToString(HeaderJson.write(this).toByteArray());
-    return new KeptFile(PATH, "root", "root", 0600, Optional.of(json));
+    return KeptFile.ofNote(PATH, this);
   }
 }

@@ -1,7 +1,5 @@
 package io.lodestone.repository.files;
 
-import io.lodestone.repository.format.HeaderJson;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,12 +29,7 @@ public record FileSetNotes(List<Link> links) {
 
   /** Reads the notes among the files of a set. */
   public static FileSetNotes in(List<KeptFile> files) {
-    return files.stream()
-        .filter(file -> file.path().equals(PATH))
-        .findFirst()
-        .flatMap(KeptFile::content)
-        .map(json -> HeaderJson.read(FileSetNotes.class, PATH, json))
-        .orElse(NONE);
+    return KeptFile.readNote(files, PATH, FileSetNotes.class).orElse(NONE);
   }
 
   /** Returns the machine's own files and directories. */
@@ -51,7 +44,6 @@ public record FileSetNotes(List<Link> links) {
   }
 
   public KeptFile toFile() {
-    String json = Base64.getEncoder().encodeToString(HeaderJson.write(this).toByteArray());
-    return new KeptFile(PATH, "root", "root", 0600, Optional.of(json));
+    return KeptFile.ofNote(PATH, this);
   }
 }

@@ -7,12 +7,12 @@ import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.objects.ObjectNames;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +145,7 @@ public final class FileSets {
 
   /** Copies the sets that another repository lacks, as they are stored. */
   public void copyTo(FileSets copy) throws IOException {
-    List<String> missing = names(ROOT);
+    List<String> missing = new ArrayList<>(names(ROOT));
     if (!missing.isEmpty()) {
       missing.removeAll(copy.names(ROOT));
     }
@@ -159,13 +159,6 @@ public final class FileSets {
   }
 
   private List<String> names(String prefix) throws IOException {
-    List<String> names = new ArrayList<>();
-    try {
-      store.list(prefix, "").forEachRemaining(object -> names.add(object.name()));
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-    names.removeIf(NAME.asMatchPredicate().negate());
-    return names;
+    return ObjectNames.list(store, prefix).stream().filter(NAME.asMatchPredicate()).toList();
   }
 }

@@ -1,8 +1,10 @@
 package io.lodestone.repository.files;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.format.HeaderJson;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +20,20 @@ public record KeptFile(
     if (!path.startsWith("/") || !Path.of(path).normalize().toString().equals(path)) {
       throw new IllegalArgumentException("not an absolute path in its shortest form: " + path);
     }
+  }
+
+  /** A note about the other files of a set, stored as one of them. */
+  static KeptFile ofNote(String path, Object note) {
+    String json = Base64.getEncoder().encodeToString(HeaderJson.write(note).toByteArray());
+    return new KeptFile(path, "root", "root", 0600, Optional.of(json));
+  }
+
+  static <T> Optional<T> readNote(List<KeptFile> files, String path, Class<T> type) {
+    return files.stream()
+        .filter(file -> file.path().equals(path))
+        .findFirst()
+        .flatMap(KeptFile::content)
+        .map(json -> HeaderJson.read(type, path, json));
   }
 
   /** Returns the content; empty for a directory. */

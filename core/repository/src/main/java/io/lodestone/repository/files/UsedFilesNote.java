@@ -1,9 +1,6 @@
 package io.lodestone.repository.files;
 
-import io.lodestone.repository.format.HeaderJson;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -29,16 +26,10 @@ public record UsedFilesNote(List<String> files, List<String> tooLarge) {
 
   /** Reads the note with this path among the files of a set. Earlier builds wrote none. */
   public static UsedFilesNote in(List<KeptFile> files, String path) {
-    return files.stream()
-        .filter(file -> file.path().equals(path))
-        .findFirst()
-        .flatMap(KeptFile::content)
-        .map(json -> HeaderJson.read(UsedFilesNote.class, path, json))
-        .orElse(NONE);
+    return KeptFile.readNote(files, path, UsedFilesNote.class).orElse(NONE);
   }
 
   public KeptFile toFile(String path) {
-    String json = Base64.getEncoder().encodeToString(HeaderJson.write(this).toByteArray());
-    return new KeptFile(path, "root", "root", 0600, Optional.of(json));
+    return KeptFile.ofNote(path, this);
   }
 }

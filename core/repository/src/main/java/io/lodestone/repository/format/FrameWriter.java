@@ -142,10 +142,6 @@ public final class FrameWriter implements AutoCloseable {
     return beganFrame;
   }
 
-  public boolean isEmpty() {
-    return items == 0;
-  }
-
   /** Finishes the current frame, and returns all frames. The writer is empty afterwards. */
   public CompressedFrames take() {
     return lend().frames();

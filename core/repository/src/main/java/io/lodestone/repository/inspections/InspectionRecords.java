@@ -1,5 +1,6 @@
 package io.lodestone.repository.inspections;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -8,15 +9,11 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.notes.Notes;
+import io.lodestone.repository.objects.ObjectNames;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -67,20 +64,8 @@ public final class InspectionRecords {
   }
 
   public List<String> newestFirst() throws IOException {
-    List<String> found = new ArrayList<>();
-    try {
-      Iterator<StoredObject> listed = store.list(names.inspections(), "");
-      while (listed.hasNext()) {
-        String name = listed.next().name();
-        if (names.isInspection(name)) {
-          found.add(name);
-        }
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-    Collections.reverse(found);
-    return found;
+    return Lists.reverse(
+        ObjectNames.list(store, names.inspections()).stream().filter(names::isInspection).toList());
   }
 
   /** The findings in one of {@link #newestFirst}; empty if the record was deleted meanwhile. */

@@ -173,8 +173,7 @@ public record LineageOutline(
   }
 
   private String contents(RecoverableRange newest) throws IOException {
-    RestorePlan plan =
-        new RestorePlanner(index.log(), lineage).plan(index, newest, OptionalLong.empty());
+    RestorePlan plan = new RestorePlanner(index.log()).plan(index, newest, OptionalLong.empty());
     if (plan.bytes() > MOST_COUNTED_BYTES || plan.objects() > MOST_COUNTED_OBJECTS) {
       return ", " + (plan.bytes() >> 20) + " MiB";
     }

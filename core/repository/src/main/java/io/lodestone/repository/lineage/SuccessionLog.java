@@ -2,14 +2,13 @@ package io.lodestone.repository.lineage;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.objects.ObjectNames;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -77,15 +76,11 @@ public final class SuccessionLog {
   }
 
   private List<Long> numbers() throws IOException {
-    try {
-      return Streams.stream(store.list(ROOT, ""))
-          .map(object -> NAME.matcher(object.name()))
-          .filter(Matcher::matches)
-          .map(name -> Long.parseLong(name.group(1)))
-          .toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
+    return ObjectNames.list(store, ROOT).stream()
+        .map(NAME::matcher)
+        .filter(Matcher::matches)
+        .map(name -> Long.parseLong(name.group(1)))
+        .toList();
   }
 
   private static String name(long number) {

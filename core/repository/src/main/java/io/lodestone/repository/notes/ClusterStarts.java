@@ -2,6 +2,7 @@ package io.lodestone.repository.notes;
 
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ReadAhead;
+import io.lodestone.repository.objects.ObjectNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +34,7 @@ public final class ClusterStarts {
   public List<ClusterStart> list() throws IOException {
     return ReadAhead.all(
             log,
-            LineageNotes.names(log, folder(log)),
+            ObjectNames.list(log.store(), folder(log)),
             name -> Notes.read(log.store(), name, ClusterStart.class))
         .stream()
         .flatMap(Optional::stream)

@@ -1,7 +1,6 @@
 package io.lodestone.repository.notes;
 
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.chain.Lineage;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,8 +18,8 @@ public record LateRevisions(String lineage, long restored, long last, boolean ac
   public static final LateRevisions NONE = new LateRevisions("", 0, 0, false);
 
   /** Only a lineage that follows another can have any, so others cost no further request. */
-  public static boolean arePossible(EntryLog log, Lineage lineage) throws IOException {
-    return new Origins(log).recorded(lineage).flatMap(LineageOrigin::predecessor).isPresent();
+  public static boolean arePossible(EntryLog log) throws IOException {
+    return new Origins(log).recorded(log.lineage()).flatMap(LineageOrigin::predecessor).isPresent();
   }
 
   public static LateRevisions read(EntryLog log) throws IOException {

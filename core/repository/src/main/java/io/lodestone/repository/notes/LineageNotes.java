@@ -2,17 +2,15 @@ package io.lodestone.repository.notes;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.SealedObject;
-import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.objects.ObjectNames;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +40,7 @@ public final class LineageNotes {
   public void append(String series, Object document) throws IOException {
     String folder = folder(series);
     long last =
-        names(log, folder).stream()
+        ObjectNames.list(log.store(), folder).stream()
             .flatMapToLong(name -> log.names().numberOf(folder, name).stream())
             .max()
             .orElse(0);
@@ -58,7 +56,8 @@ public final class LineageNotes {
   public <T> List<T> newest(String series, Class<T> type, int count) throws IOException {
 
     List<T> documents = new ArrayList<>();
-    for (String name : Iterables.limit(Lists.reverse(names(log, folder(series))), count)) {
+    for (String name :
+        Iterables.limit(Lists.reverse(ObjectNames.list(log.store(), folder(series))), count)) {
       try {
         Notes.readSealed(log.store(), log.cipher(), name)
             .ifPresent(json -> documents.add(HeaderJson.read(type, name, json)));
@@ -71,8 +70,8 @@ public final class LineageNotes {
 
   /** Copies the notes that the same lineage in another repository lacks. Needs no keyset. */
   public void copyTo(EntryLog copy) throws IOException {
-    Set<String> present = new HashSet<>(names(copy, root(copy)));
-    for (String name : names(log, root(log))) {
+    Set<String> present = new HashSet<>(ObjectNames.list(copy.store(), root(copy)));
+    for (String name : ObjectNames.list(log.store(), root(log))) {
       if (!present.contains(name)) {
         try (InputStream in = log.store().read(name, 0, MAX_BYTES)) {
           copy.store().overwrite(name, ByteString.readFrom(in));
@@ -87,13 +86,5 @@ public final class LineageNotes {
 
   public static String root(EntryLog log) {
     return log.names().root() + "notes/";
-  }
-
-  public static List<String> names(EntryLog log, String prefix) throws IOException {
-    try {
-      return Streams.stream(log.store().list(prefix, "")).map(StoredObject::name).toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
   }
 }

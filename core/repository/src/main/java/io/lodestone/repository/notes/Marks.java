@@ -76,8 +76,7 @@ public final class Marks {
       log.store().overwrite(name, HeaderJson.write(mark));
     }
     try {
-      RecoveryPointIndex.read(new EntryLog(log.store(), log.cipher(), log.names().lineage()))
-          .covering(mark.revision());
+      RecoveryPointIndex.read(log.reopened()).covering(mark.revision());
     } catch (LodestoneException e) {
       if (marked) {
         log.store().delete(name);
@@ -91,7 +90,7 @@ public final class Marks {
     String name = log.names().mark(revision);
     if (log.store().size(name).isEmpty()) {
       throw new LodestoneException(
-          "revision " + revision + " of lineage " + log.names().lineage() + " is not marked",
+          "revision " + revision + " of lineage " + log.lineage() + " is not marked",
           "the marked revisions are " + list().stream().map(Mark::revision).toList());
     }
     log.store().delete(name);

@@ -37,7 +37,7 @@ public final class Origins {
   }
 
   public EntryLog log(Lineage lineage) {
-    return new EntryLog(store, cipher, lineage.toString());
+    return new EntryLog(store, cipher, lineage);
   }
 
   public ObjectStore store() {

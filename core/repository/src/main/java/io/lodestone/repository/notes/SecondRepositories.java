@@ -142,15 +142,12 @@ public final class SecondRepositories implements AutoCloseable {
       List<EntryLog> copies,
       Consumer<String> warnings) {
     try {
-      EntryLog copy = new EntryLog(store.get(), log.cipher(), log.names().lineage());
+      EntryLog copy = new EntryLog(store.get(), log.cipher(), log.lineage());
       if (isCopy(copy, log)) {
         copies.add(copy);
       } else {
         warnings.accept(
-            "the second repository "
-                + address
-                + " has no copy of lineage "
-                + log.names().lineage());
+            "the second repository " + address + " has no copy of lineage " + log.lineage());
       }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       warnings.accept(

@@ -75,12 +75,6 @@ public final class SourceHashes {
         revision -> revision <= plan.revision(), hash -> compacted <= hash.compactRevision());
   }
 
-  /** The hash of a revision, if the backup can be compared with it. */
-  public Optional<SourceHash> comparable(long revision) throws IOException {
-    RecoveryPointIndex history = RecoveryPointIndex.read(log);
-    return of(revision).filter(hash -> isComparable(history, hash));
-  }
-
   /** The newest hash that passes both tests. Only the newest 64 that pass the first are tried. */
   private Optional<SourceHash> newest(Predicate<Long> ofRevision, Predicate<SourceHash> wanted)
       throws IOException {

@@ -4,9 +4,6 @@ import com.google.protobuf.ByteString;
 import io.lodestone.repository.objects.Ballot.Vote;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 
 /** The votes about one object, below {@code ballots/<its name>/}. Thread-safe. */
@@ -30,16 +27,9 @@ final class BallotBox {
   }
 
   List<Vote> votes() throws IOException {
-    List<Vote> votes = new ArrayList<>();
-    try {
-      Iterator<StoredObject> listed = store.list(folder, "");
-      while (listed.hasNext()) {
-        Vote.parse(listed.next().name().substring(folder.length())).ifPresent(votes::add);
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-    return votes;
+    return ObjectNames.list(store, folder).stream()
+        .flatMap(name -> Vote.parse(name.substring(folder.length())).stream())
+        .toList();
   }
 
   ByteString read(Vote proposal) throws IOException {

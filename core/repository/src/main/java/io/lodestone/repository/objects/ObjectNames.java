@@ -1,10 +1,14 @@
 package io.lodestone.repository.objects;
 
+import com.google.common.collect.Streams;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Checks the names of objects. Every accepted name can be used in every kind of store. If the store
- * is a directory, no accepted name leads out of it.
+ * Checks and lists the names of objects. Every accepted name can be used in every kind of store. If
+ * the store is a directory, no accepted name leads out of it.
  */
 public final class ObjectNames {
   private static final Pattern LEGAL =
@@ -23,5 +27,14 @@ public final class ObjectNames {
       throw new IllegalArgumentException("not an object name: " + name);
     }
     return name;
+  }
+
+  /** Lists the names that begin with a prefix, ascending. For folders that stay small. */
+  public static List<String> list(ObjectStore store, String prefix) throws IOException {
+    try {
+      return Streams.stream(store.list(prefix, "")).map(StoredObject::name).toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 }

@@ -197,7 +197,7 @@ public final class LogStream implements RevisionStream {
             + " to "
             + header.seq()
             + " of lineage "
-            + log.names().lineage()
+            + log.lineage()
             + " have expired: retention deleted them",
         "choose a point that is still kept; describe lists them");
   }

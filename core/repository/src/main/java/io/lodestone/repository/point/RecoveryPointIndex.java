@@ -506,7 +506,7 @@ public final class RecoveryPointIndex {
                 + " to "
                 + last
                 + " of lineage "
-                + log.names().lineage(),
+                + log.lineage(),
             "choose a revision instead of a time")
         .remediedBy(RepositoryRemedy.COMPARE_REVISIONS);
   }
@@ -543,7 +543,7 @@ public final class RecoveryPointIndex {
                             + ")")
                 .toList());
     return new LodestoneException(
-        what + " is not in the backup (lineage " + log.names().lineage() + ")",
+        what + " is not in the backup (lineage " + log.lineage() + ")",
         recoverable.isEmpty()
             ? "no base has been completed yet: keep the agent running until one is"
             : "available revisions and times: " + ranges);
@@ -552,10 +552,10 @@ public final class RecoveryPointIndex {
   public LodestoneException empty() {
     if (!damage.isEmpty()) {
       return DamageErrors.nothingIntact(
-          "lineage " + log.names().lineage() + " has no intact base: " + damage.get(0).message());
+          "lineage " + log.lineage() + " has no intact base: " + damage.get(0).message());
     }
     return new LodestoneException(
-        "lineage " + log.names().lineage() + " has no base to restore from",
+        "lineage " + log.lineage() + " has no base to restore from",
         "no base has been completed yet: keep the agent running until one is");
   }
 }

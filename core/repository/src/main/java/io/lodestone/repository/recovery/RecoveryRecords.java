@@ -1,6 +1,5 @@
 package io.lodestone.repository.recovery;
 
-import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.ContentCipher;
@@ -11,12 +10,11 @@ import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.objects.ObjectNames;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.storage.Repository;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -43,7 +41,7 @@ public final class RecoveryRecords {
 
   /** The number of the newest plan; 0 if there is none. */
   public long newest() throws IOException {
-    return names(ROOT).stream()
+    return ObjectNames.list(store, ROOT).stream()
         .map(PLAN::matcher)
         .filter(Matcher::matches)
         .mapToLong(name -> Long.parseLong(name.group(1)))
@@ -125,7 +123,7 @@ public final class RecoveryRecords {
 
   /** Returns how many machines follow a plan. */
   public int joined(long number) throws IOException {
-    return names(folder(number) + JOINED).size();
+    return ObjectNames.list(store, folder(number) + JOINED).size();
   }
 
   public boolean isWithdrawn(long number) throws IOException {
@@ -139,19 +137,11 @@ public final class RecoveryRecords {
 
   /** Whether a plan still waits for machines, and this one has not joined it before. */
   public boolean isOpen(long number, String host, int machines) throws IOException {
-    List<String> names = names(folder(number));
+    List<String> names = ObjectNames.list(store, folder(number));
     return !names.contains(folder(number) + WITHDRAWN)
         && !names.contains(joined(number, host))
         && names.stream().filter(name -> name.startsWith(folder(number) + JOINED)).count()
             < machines;
-  }
-
-  private List<String> names(String prefix) throws IOException {
-    try {
-      return Streams.stream(store.list(prefix, "")).map(StoredObject::name).toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
   }
 
   private static String joined(long number, String host) {

@@ -1,7 +1,6 @@
 package io.lodestone.repository.resolve;
 
 import com.google.common.collect.Lists;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.deletions.DeletionHistory;
@@ -122,15 +121,9 @@ public final class MomentFinder {
 
   /** A mark may be set long after its revision. Its own time stands in if the log is damaged. */
   private Instant timeOf(Lineage lineage, Mark mark) throws IOException {
-    try {
-      return new RepositorySource(repository, lineage)
-          .recoveryPoints()
-          .timeOf(mark.revision())
-          .orElse(mark.markedAt());
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      return mark.markedAt();
-    }
+    RepositorySource source = new RepositorySource(repository, lineage);
+    return Damage.ifIntact(() -> source.recoveryPoints().timeOf(mark.revision()))
+        .orElse(mark.markedAt());
   }
 
   private static RecoveryMoment moment(Lineage lineage, DeletionIncident deletion) {

@@ -15,9 +15,4 @@ public record CompactionReport(long merged, long written, long deleted, List<Str
   public CompactionReport {
     skipped = List.copyOf(skipped);
   }
-
-  /** The report of a compaction that has skipped nothing. */
-  public CompactionReport(long merged, long written, long deleted) {
-    this(merged, written, deleted, List.of());
-  }
 }

@@ -19,6 +19,7 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.objects.ObjectNames;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.TagForm;
@@ -92,10 +93,7 @@ public final class LockRenewal {
   private void renewPredecessor() throws IOException {
     Origins origins = new Origins(log);
     Optional<Lineage> predecessor =
-        origins
-            .recorded(Lineage.parse(log.names().lineage()).orElseThrow())
-            .flatMap(LineageOrigin::predecessor)
-            .flatMap(Lineage::parse);
+        origins.recorded(log.lineage()).flatMap(LineageOrigin::predecessor).flatMap(Lineage::parse);
     if (predecessor.isPresent()) {
       new LockRenewal(origins.log(predecessor.get())).run();
     }
@@ -190,8 +188,8 @@ public final class LockRenewal {
   private List<String> immutableObjects(Instant since) throws IOException {
     List<String> names = new ArrayList<>(new FileSets(store, log.cipher()).namesInUseSince(since));
     names.addAll(new SuccessionLog(new Origins(log)).objectNames());
-    names.addAll(LineageNotes.names(log, FeatureMarkers.FOLDER));
-    names.addAll(LineageNotes.names(log, log.names().copies()));
+    names.addAll(ObjectNames.list(log.store(), FeatureMarkers.FOLDER));
+    names.addAll(ObjectNames.list(log.store(), log.names().copies()));
     for (String series : store.listFolder(LineageNotes.root(log)).folders()) {
       names.addAll(lastNotes(series));
     }
@@ -210,7 +208,7 @@ public final class LockRenewal {
   }
 
   private List<String> lastNotes(String folder) throws IOException {
-    List<String> all = LineageNotes.names(log, folder);
+    List<String> all = ObjectNames.list(log.store(), folder);
     return all.subList(Math.max(0, all.size() - NOTES_PER_SERIES), all.size());
   }
 }

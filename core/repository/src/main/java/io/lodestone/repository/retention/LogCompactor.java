@@ -93,7 +93,7 @@ public final class LogCompactor {
           new EntryLog(
               notice.guard(repository.withReadCache().store(), settings.clock()),
               repository.cipher(),
-              lineage.toString());
+              lineage);
       SpanMerge merge = new SpanMerge(log, settings, uploader);
       return new LogCompactor(log, levels, merge, notice, repository.damage()).compact();
     }

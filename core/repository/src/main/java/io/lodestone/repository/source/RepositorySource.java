@@ -198,7 +198,7 @@ public final class RepositorySource implements RevisionSource {
    */
   public RestorePlan plan() throws IOException {
     RecoveryPointIndex recoveryPoints = index();
-    return new RestorePlanner(recoveryPoints.log(), lineage)
+    return new RestorePlanner(recoveryPoints.log())
         .plan(recoveryPoints, start(recoveryPoints), until);
   }
 

@@ -2,11 +2,11 @@ package io.lodestone.repository.storage;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.objects.ObjectNames;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -33,12 +33,7 @@ public final class FeatureMarkers {
   }
 
   Set<Feature> read() throws IOException {
-    Set<String> names = new HashSet<>();
-    try {
-      store.list(FOLDER, "").forEachRemaining(object -> names.add(object.name()));
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
+    List<String> names = ObjectNames.list(store, FOLDER);
     Set<Feature> marked = EnumSet.allOf(Feature.class);
     marked.removeIf(feature -> !names.contains(name(feature)));
     return marked;

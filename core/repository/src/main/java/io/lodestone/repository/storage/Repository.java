@@ -239,7 +239,7 @@ public final class Repository implements AutoCloseable {
 
   /** The log of a lineage in this repository alone. */
   public EntryLog log(Lineage lineage) {
-    return new EntryLog(store, cipher, lineage.toString());
+    return new EntryLog(store, cipher, lineage);
   }
 
   /** The log of a lineage, which reads from a second repository what is damaged in this one. */

@@ -254,7 +254,7 @@ public final class RepositoryRoot {
   private Set<Feature> featuresInUse() throws IOException {
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     for (Lineage lineage : Repository.lineagesIn(store)) {
-      EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+      EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage);
       Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, any -> true).newest();
       if (newest.isPresent() && keyOf(log, newest.get()).isPresent()) {
         features.add(Feature.ENCRYPTION);
@@ -280,12 +280,7 @@ public final class RepositoryRoot {
     if (key.isPresent() || base.parts().isEmpty()) {
       return key;
     }
-    try {
-      return log.read(base.parts().get(0)).header().encryption();
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      return Optional.empty();
-    }
+    return Damage.ifIntact(() -> log.read(base.parts().get(0)).header().encryption());
   }
 
   private boolean hasLineages() throws IOException {

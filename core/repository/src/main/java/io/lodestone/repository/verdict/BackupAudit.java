@@ -117,8 +117,7 @@ public final class BackupAudit {
 
   private BackupVerdict round(Optional<Audit> byAgent, Recorder recorder) throws IOException {
     EntryLog log =
-        new EntryLog(
-            ReadCachingStore.forReport(opened.store()), opened.cipher(), lineage.toString());
+        new EntryLog(ReadCachingStore.forReport(opened.store()), opened.cipher(), lineage);
     if (ReadAhead.isRemote(log) && byAgent.isPresent()) {
       VerdictReader.prefetchForAgent(log);
     } else if (ReadAhead.isRemote(log)) {
@@ -151,12 +150,12 @@ public final class BackupAudit {
             List.copyOf(damage),
             conflict);
     recorder.audit(checks, result);
-    if ((withHistory || late.isEmpty()) && LateRevisions.arePossible(log, lineage)) {
+    if ((withHistory || late.isEmpty()) && LateRevisions.arePossible(log)) {
       LateRevisions found = lateFinder.find();
       recorder.lateRevisions(log, found);
       late = Optional.of(found);
     }
-    return new VerdictReader(log, lineage, late)
+    return new VerdictReader(log, late)
         .read(
             index,
             Optional.of(result),

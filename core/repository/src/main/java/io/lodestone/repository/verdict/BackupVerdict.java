@@ -55,17 +55,6 @@ public record BackupVerdict(
     damage = List.copyOf(damage);
   }
 
-  /** A verdict on a backup that was compared with no snapshot. */
-  public BackupVerdict(
-      Lineage lineage,
-      Optional<Point> restorable,
-      Optional<Proof> proved,
-      Optional<Instant> checkedAt,
-      List<Finding> findings,
-      List<Damage> damage) {
-    this(lineage, restorable, proved, checkedAt, findings, damage, Optional.empty());
-  }
-
   /** A revision, and the last time at which it was the cluster's newest. */
   public record Point(long revision, Instant at) {}
 
@@ -243,7 +232,7 @@ public record BackupVerdict(
           new LineageResolver(repository, Clock.systemUTC()).conflictWith(lineage);
       audit = audit.map(last -> last.withConflict(conflict));
     }
-    return new VerdictReader(log, lineage)
+    return new VerdictReader(log, Optional.empty())
         .read(RecoveryPointIndex.read(log, newest -> true), audit);
   }
 }

@@ -68,15 +68,11 @@ public final class VerdictReader {
   private final Optional<LateRevisions> foundLate;
   private final List<Finding> findings = new ArrayList<>();
 
-  public VerdictReader(EntryLog log, Lineage lineage) {
-    this(log, lineage, Optional.empty());
-  }
-
   /** Takes an audit's result for late revisions, if it has one, in place of the recorded one. */
-  public VerdictReader(EntryLog log, Lineage lineage, Optional<LateRevisions> foundLate) {
+  public VerdictReader(EntryLog log, Optional<LateRevisions> foundLate) {
     this.foundLate = foundLate;
     this.log = log;
-    this.lineage = lineage;
+    this.lineage = log.lineage();
     this.checks = new CheckResults(log);
   }
 
@@ -107,7 +103,7 @@ public final class VerdictReader {
     SnapshotComparisons.Results comparisons = new SnapshotComparisons(log).read();
     comparisons.differences().forEach(this::judgeDifference);
     judgeOrigin();
-    if (LateRevisions.arePossible(log, lineage)) {
+    if (LateRevisions.arePossible(log)) {
       judgeLateRevisions();
     }
     if (ReadAhead.isRemote(log) && index.newest().isPresent()) {

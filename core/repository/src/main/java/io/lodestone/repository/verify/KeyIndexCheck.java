@@ -1,6 +1,7 @@
 package io.lodestone.repository.verify;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.LogIndexNames;
@@ -9,7 +10,6 @@ import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
-import io.lodestone.repository.verify.VerifyReport.Problem;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -27,7 +27,7 @@ import java.util.Optional;
 final class KeyIndexCheck {
   private final EntryLog log;
   private final LogIndexNames logIndexes;
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<Damage> problems = new ArrayList<>();
 
   private Iterator<PartReference> parts = Collections.emptyIterator();
   private String set = "";
@@ -72,17 +72,17 @@ final class KeyIndexCheck {
     left--;
     if (knows && !block.orElseThrow().fits().test(row)) {
       String what = "it does not name the keys that were written up to revision " + row.main();
-      problems.add(new Problem(block.get().index(), what));
+      problems.add(new Damage(block.get().index(), what));
       knows = false;
     }
   }
 
   /** Opens the indexes of the entry's remaining parts, and returns the new problems. */
-  List<Problem> finish() throws IOException {
+  List<Damage> finish() throws IOException {
     while (parts.hasNext()) {
       nextPart();
     }
-    List<Problem> found = List.copyOf(problems);
+    List<Damage> found = List.copyOf(problems);
     problems.clear();
     return found;
   }
@@ -129,7 +129,7 @@ final class KeyIndexCheck {
     } catch (MissingObjectException e) {
       return List.of();
     } catch (LodestoneException e) {
-      problems.add(new Problem(name, e.getMessage()));
+      problems.add(new Damage(name, e.getMessage()));
       return List.of();
     }
   }

@@ -26,7 +26,6 @@ import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.storage.Repository;
-import io.lodestone.repository.verify.VerifyReport.Problem;
 import io.lodestone.repository.verify.VerifyReport.Progress;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
@@ -48,7 +47,7 @@ public final class RepositoryVerifier {
   private final ObjectStore store;
   private final ContentCipher cipher;
   private final Progress progress;
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<Damage> problems = new ArrayList<>();
   private long objects;
   private long bytes;
   private long records;
@@ -90,7 +89,7 @@ public final class RepositoryVerifier {
     repository.requireKeys();
     RepositoryVerifier verifier =
         new RepositoryVerifier(repository.store(), repository.cipher(), progress);
-    repository.root().check().ifPresent(verifier::add);
+    repository.root().check().ifPresent(verifier.problems::add);
     for (Lineage lineage : lineages) {
       List<Damage> found = verifier.verify(lineage);
       OptionalWrites.tryWrite(
@@ -111,14 +110,10 @@ public final class RepositoryVerifier {
         sourceHashes);
   }
 
-  private void add(Damage damage) {
-    problem(damage.object(), damage.message());
-  }
-
   /** Adds a lineage to the report, and returns its damage. */
   private List<Damage> verify(Lineage lineage) throws IOException, InterruptedException {
     int known = problems.size();
-    log = new EntryLog(store, cipher, lineage.toString());
+    log = new EntryLog(store, cipher, lineage);
     names = log.names();
     previous = Optional.empty();
     order = Optional.empty();
@@ -146,7 +141,7 @@ public final class RepositoryVerifier {
     RecoveryPointIndex.read(log.reopened(), newest -> true).damage().stream()
         .filter(found -> problems.stream().noneMatch(told -> told.object().equals(found.object())))
         .toList()
-        .forEach(this::add);
+        .forEach(problems::add);
     if (problems.size() == known) {
       checkSourceHash();
     }
@@ -171,7 +166,7 @@ public final class RepositoryVerifier {
     }
   }
 
-  private Optional<Problem> sourceHashProblem() throws IOException {
+  private Optional<Damage> sourceHashProblem() throws IOException {
     try {
       RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
       Optional<SourceHash> told = new SourceHashes(log).newestComparable(recoveryPoints);
@@ -184,12 +179,11 @@ public final class RepositoryVerifier {
         return Optional.empty();
       }
       return Optional.of(
-          new Problem(
-              names.sourceHash(told.get().revision()), told.get().describeDifference(ours)));
+          new Damage(names.sourceHash(told.get().revision()), told.get().describeDifference(ours)));
     } catch (UnreachableStoreException | RefusedStoreException e) {
       throw e; // what could not be read is not damaged
     } catch (LodestoneException e) {
-      return Optional.of(new Problem(names.sourceHashes(), e.getMessage()));
+      return Optional.of(new Damage(names.sourceHashes(), e.getMessage()));
     }
   }
 
@@ -397,6 +391,6 @@ public final class RepositoryVerifier {
   }
 
   private void problem(String object, String message) {
-    problems.add(new Problem(object, message));
+    problems.add(new Damage(object, message));
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import io.lodestone.repository.chain.Damage;
 import java.util.List;
 
 /**
@@ -15,7 +16,7 @@ import java.util.List;
  *     different hash counts as a problem
  */
 public record VerifyReport(
-    List<Problem> problems,
+    List<Damage> problems,
     long objects,
     long bytes,
     long records,
@@ -24,9 +25,6 @@ public record VerifyReport(
   public VerifyReport {
     problems = List.copyOf(problems);
   }
-
-  /** An object that is not as it was written. */
-  public record Problem(String object, String message) {}
 
   public boolean isIntact() {
     return problems.isEmpty();

@@ -51,7 +51,6 @@ public final class FencedLogWriter {
   private static final Duration LONG_PAUSE = TakeoverTimeout.WHEN_SILENT.silence();
 
   private final EntryLog log;
-  private final Lineage lineage;
   private final long epoch;
   private final boolean usesNotices;
   private ChainLink last;
@@ -62,11 +61,10 @@ public final class FencedLogWriter {
   /** An entry that is ready to be appended. */
   public record Sealed(EntryHeader header, SealedObject object) {}
 
-  private FencedLogWriter(EntryLog log, Lineage lineage, EntryHeader claim, ChainLink last) {
+  private FencedLogWriter(EntryLog log, EntryHeader claim, ChainLink last) {
     // The versions with ballots do not demand notices of other writers.
     this.usesNotices = !log.store().usesBallots();
     this.log = log;
-    this.lineage = lineage;
     this.epoch = claim.epoch();
     this.lastHeader = claim;
     this.last = last;
@@ -74,9 +72,9 @@ public final class FencedLogWriter {
 
   /** Takes over the lineage, or creates it. Its CLAIM is durable when this returns. */
   public static FencedLogWriter claim(
-      EntryLog log, Lineage lineage, WriterIdentity holder, TakeoverTimeout timeout, Clock clock)
+      EntryLog log, WriterIdentity holder, TakeoverTimeout timeout, Clock clock)
       throws IOException {
-    checkFree(log, lineage, holder, timeout, clock);
+    checkFree(log, holder, timeout, clock);
     Claim claim =
         new Claim(holder, clock.instant(), Long.toHexString(new SecureRandom().nextLong()));
     for (int attempt = 0; attempt < ATTEMPTS_TO_CLAIM; attempt++) {
@@ -93,7 +91,7 @@ public final class FencedLogWriter {
       }
       Sealed sealed =
           claimAfter(
-              lineage.toString(),
+              log.lineage().toString(),
               before.map(OpenedObject::header),
               before.map(ChainLink::of).orElse(ChainLink.START),
               claim);
@@ -101,21 +99,20 @@ public final class FencedLogWriter {
 
       TakeoverNotices.leave(log, sealed.header.epoch() - 1);
       if (!log.append(seq, sealed.object)) {
-        checkNotClaimed(log.header(seq), lineage, timeout);
+        checkNotClaimed(log.header(seq), log.lineage(), timeout);
       } else if (log.isSpanned(seq) || log.hasEntryAfter(seq)) {
-        checkFree(log, lineage, holder, timeout, clock);
+        checkFree(log, holder, timeout, clock);
       } else {
-        return new FencedLogWriter(
-            log, lineage, sealed.header, new ChainLink(seq, sealed.object.hash()));
+        return new FencedLogWriter(log, sealed.header, new ChainLink(seq, sealed.object.hash()));
       }
     }
     throw new IOException(
-        "cannot take over lineage " + lineage + ": its holder is still writing; try again");
+        "cannot take over lineage " + log.lineage() + ": its holder is still writing; try again");
   }
 
   /** Fails with a RepositoryHeldException if another writer has sent a heartbeat just now. */
   public static void checkFree(
-      EntryLog log, Lineage lineage, WriterIdentity holder, TakeoverTimeout timeout, Clock clock)
+      EntryLog log, WriterIdentity holder, TakeoverTimeout timeout, Clock clock)
       throws IOException {
     Optional<WriterStatus> note = log.writer();
     if (note.isEmpty() || note.get().released()) {
@@ -123,7 +120,7 @@ public final class FencedLogWriter {
     }
     Duration age = note.get().age(clock.instant());
     if (!isRestart(note.get(), holder) && age.compareTo(timeout.silence()) < 0) {
-      throw new RepositoryHeldException(lineage, note.get().holder(), age, timeout.silence());
+      throw new RepositoryHeldException(log.lineage(), note.get().holder(), age, timeout.silence());
     }
   }
 
@@ -231,7 +228,7 @@ public final class FencedLogWriter {
   private EntryHeader header(Facts facts, CompressedFrames inline, List<PartReference> parts) {
     return new EntryHeader(
         facts.kind,
-        lineage.toString(),
+        log.lineage().toString(),
         epoch,
         last.seq() + 1,
         last.hash(),
@@ -275,7 +272,7 @@ public final class FencedLogWriter {
     OpenedObject<EntryHeader> entry = log.unauthenticated().read(seq);
     Optional<WriterIdentity> holder = entry.header().claim().map(Claim::holder);
     if (holder.isPresent()) {
-      return new FencedException(lineage, seq, holder);
+      return new FencedException(log.lineage(), seq, holder);
     }
     return entry.header().span().isPresent() || log.isOvertaken(seq)
         ? overtaken(seq)
@@ -293,7 +290,7 @@ public final class FencedLogWriter {
     Optional<WriterIdentity> noted =
         log.note().filter(note -> note.epoch() > epoch).map(WriterStatus::holder);
     return new FencedException(
-        lineage, behind.map(EntryHeader::firstSeq).orElse(seq + 1), claimed.or(() -> noted));
+        log.lineage(), behind.map(EntryHeader::firstSeq).orElse(seq + 1), claimed.or(() -> noted));
   }
 
   public boolean isInDoubt() {
@@ -314,7 +311,7 @@ public final class FencedLogWriter {
   }
 
   public Lineage lineage() {
-    return lineage;
+    return log.lineage();
   }
 
   public LogState state() {

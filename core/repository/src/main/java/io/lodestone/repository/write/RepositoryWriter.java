@@ -179,14 +179,9 @@ public final class RepositoryWriter implements RevisionSink {
    * another holder is alive.
    */
   static RepositoryWriter open(
-      EntryLog log,
-      Lineage lineage,
-      WriterIdentity holder,
-      TakeoverTimeout timeout,
-      WriterSettings settings)
+      EntryLog log, WriterIdentity holder, TakeoverTimeout timeout, WriterSettings settings)
       throws IOException {
-    FencedLogWriter logWriter =
-        FencedLogWriter.claim(log, lineage, holder, timeout, settings.clock());
+    FencedLogWriter logWriter = FencedLogWriter.claim(log, holder, timeout, settings.clock());
     RepositoryWriter writer = new RepositoryWriter(holder, settings, logWriter);
     writer.heartbeat.beat();
     writer.heartbeat.start(writer.beats, settings.heartbeatEvery());
@@ -673,9 +668,9 @@ public final class RepositoryWriter implements RevisionSink {
   private void create(Lineage next) throws IOException {
     broken = true;
     heartbeat.release();
-    EntryLog log = new EntryLog(store, cipher, next.toString());
+    EntryLog log = new EntryLog(store, cipher, next);
     FencedLogWriter created =
-        FencedLogWriter.claim(log, next, holder, TakeoverTimeout.WHEN_SILENT, settings.clock());
+        FencedLogWriter.claim(log, holder, TakeoverTimeout.WHEN_SILENT, settings.clock());
     if (created.last().seq() != 1) {
       throw new LodestoneException(
           "lineage " + next + " already exists: another agent has started it",

@@ -81,35 +81,33 @@ public final class Writers {
     if (last.isPresent()
         && !ended
         && repository.cipher().newest().isPresent()
-        && !canContinue(log, lineage, last.getAsLong())) {
-      FencedLogWriter.checkFree(
-          repository.log(lineage), lineage, holder, timeout, settings.clock());
+        && !canContinue(log, last.getAsLong())) {
+      FencedLogWriter.checkFree(repository.log(lineage), holder, timeout, settings.clock());
       ended = true;
     }
     if (!ended
         && end.filter(header -> header.state().revision() == 1).isPresent()
         && isSuperseded(repository, lineage)) {
       // Any empty cluster would fit this log, so a second loss of data would pass for the first.
-      FencedLogWriter.checkFree(
-          repository.log(lineage), lineage, holder, timeout, settings.clock());
+      FencedLogWriter.checkFree(repository.log(lineage), holder, timeout, settings.clock());
       ended = true;
     }
     Lineage open = ended ? lineage.nextTimeline() : lineage;
-    return RepositoryWriter.open(repository.log(open), open, holder, timeout, settings);
+    return RepositoryWriter.open(repository.log(open), holder, timeout, settings);
   }
 
   /**
    * Whether the keyset vouches for the end of the log and for its newest base. Fails if the log has
    * other keys, before this agent takes it from an agent with the right ones.
    */
-  private static boolean canContinue(EntryLog log, Lineage lineage, long last) throws IOException {
+  private static boolean canContinue(EntryLog log, long last) throws IOException {
     try {
       ResumePosition.requireVouched(log, last);
       ResumePosition unused = ResumePosition.read(log, last);
       return true;
     } catch (UnauthenticatedException e) {
       LOG.atWarn()
-          .addKeyValue("lineage", lineage)
+          .addKeyValue("lineage", log.lineage())
           .addKeyValue("reason", e.getMessage())
           .log(
               "the backup so far is unencrypted or forged; starting a new lineage with a new base");
@@ -149,9 +147,9 @@ public final class Writers {
     if (prefix.isPresent()) {
       repository.root().require(Set.of(Feature.PREFIXES));
     }
-    FencedLogWriter.checkFree(repository.log(damaged), damaged, holder, timeout, settings.clock());
+    FencedLogWriter.checkFree(repository.log(damaged), holder, timeout, settings.clock());
     new CheckResults(repository.log(damaged)).addDamage(damage);
     Lineage next = damaged.nextTimeline();
-    return RepositoryWriter.open(repository.log(next), next, holder, timeout, settings);
+    return RepositoryWriter.open(repository.log(next), holder, timeout, settings);
   }
 }

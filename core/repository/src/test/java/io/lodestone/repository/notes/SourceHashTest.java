@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Histories;
+import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.copy.LineageCopier;
 import io.lodestone.repository.copy.RepositoryCopySettings;
 import io.lodestone.repository.describe.RepositoryDescriber;
@@ -14,6 +15,7 @@ import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.retention.Expiry;
 import io.lodestone.repository.retention.ExpiryPlanner;
 import io.lodestone.repository.retention.RetentionPolicy;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -167,7 +170,7 @@ final class SourceHashTest {
                   Histories.SMALL_PARTS,
                   folder.resolve("spool")))
           .isTrue();
-      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).comparable(60)).isPresent();
+      assertThat(comparable(repository, 60)).isPresent();
       RetentionPolicy nothing = new RetentionPolicy(Duration.ZERO, List.of());
       Expiry.run(
           repository,
@@ -175,7 +178,7 @@ final class SourceHashTest {
 
       assertThat(new RepositorySource(repository, Histories.LINEAGE).at(60).plan().revision())
           .isEqualTo(60);
-      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).comparable(60)).isEmpty();
+      assertThat(comparable(repository, 60)).isEmpty();
       assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).newestComparable()).isEmpty();
       assertThat(RepositoryVerifier.verify(repository, Progress.NONE).problems()).isEmpty();
     }
@@ -209,8 +212,7 @@ final class SourceHashTest {
           copy,
           Histories.LINEAGE,
           new RepositoryCopySettings(Histories.HOLDER, 2, Histories.SMALL_PARTS, bytes -> {}));
-      assertThat(new SourceHashes(copy.log(Histories.LINEAGE)).comparable(41))
-          .contains(hashOf(5, 41));
+      assertThat(comparable(copy, 41)).contains(hashOf(5, 41));
       assertThat(new SourceHashes(copy.log(Histories.LINEAGE)).newestComparable())
           .contains(hashOf(5, 90));
 
@@ -236,7 +238,16 @@ final class SourceHashTest {
                   .get(0)
                   .firstRevision())
           .isGreaterThan(41);
-      assertThat(new SourceHashes(repository.log(Histories.LINEAGE)).comparable(41)).isEmpty();
+      assertThat(comparable(repository, 41)).isEmpty();
     }
+  }
+
+  private static Optional<SourceHash> comparable(Repository repository, long revision)
+      throws IOException {
+    EntryLog log = repository.log(Histories.LINEAGE);
+    RecoveryPointIndex points = RecoveryPointIndex.read(log);
+    return new SourceHashes(log)
+        .of(revision)
+        .filter(hash -> SourceHashes.isComparable(points, hash));
   }
 }

@@ -133,7 +133,7 @@ final class BucketCheckTest {
     InstantSource time = now::get;
     BucketWatch watch =
         new BucketWatch(
-            new EntryLog(store, ContentCipher.NONE, new Lineage(1, 1).toString()),
+            new EntryLog(store, ContentCipher.NONE, new Lineage(1, 1)),
             time.withZone(ZoneOffset.UTC));
     for (int minute = 0; minute <= 24 * 60; minute++) {
       now.set(Instant.EPOCH.plus(Duration.ofMinutes(minute)));
@@ -155,7 +155,7 @@ final class BucketCheckTest {
 
   @Test
   void readsStoredRecord() throws Exception {
-    EntryLog log = new EntryLog(store, ContentCipher.NONE, "0000000000000001-1");
+    EntryLog log = new EntryLog(store, ContentCipher.NONE, new Lineage(1, 1));
     store.overwrite(
         "lineages/0000000000000001-1/checks/bucket.json",
         ByteString.copyFromUtf8(
