@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.cli.Cli;
 import io.lodestone.cli.WrittenBackup;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,8 @@ final class UpgradeCommandTest {
       backup.put("/key", ByteString.copyFromUtf8("value"));
       assertThat(backup.commit()).isEqualTo(2);
     }
+    Files.writeString(
+        folder.resolve("repository.json"), "{\"format\":\"lodestone-repository\",\"version\":2}");
     String repository = "--repository=" + folder;
 
     JsonNode first = Cli.report("backup", "upgrade", repository);
