@@ -86,11 +86,20 @@ final class SurvivorRecoverySource extends RecoverySource {
     return fromBackup(RecoverySource::clusterNames);
   }
 
-  private interface Lookup<T> {
-    List<T> in(RecoverySource source) throws IOException;
+  /** Until a member's data are read, only the backup tells this cluster's units from others. */
+  @Override
+  List<String> clusterUrls(Optional<RecoveryPlan.Point> point)
+      throws IOException, InterruptedException {
+    return point.isPresent()
+        ? super.clusterUrls(point)
+        : fromBackup(source -> source.clusterUrls(point));
   }
 
-  private <T> List<T> fromBackup(Lookup<T> lookup) {
+  private interface Lookup<T, X extends Exception> {
+    List<T> in(RecoverySource source) throws IOException, X;
+  }
+
+  private <T, X extends Exception> List<T> fromBackup(Lookup<T, X> lookup) throws X {
     try {
       return backup.isEmpty() || backupFailed ? List.of() : lookup.in(backup.get());
     } catch (IOException | UncheckedIOException | LodestoneException e) {
