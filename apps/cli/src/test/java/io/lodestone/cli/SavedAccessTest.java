@@ -265,7 +265,8 @@ final class SavedAccessTest {
                 "saved-password",
                 Optional.of(folder + "/cert.pem"),
                 Optional.of(folder + "/key.pem"),
-                Optional.of(savedOrigin())));
+                Optional.of(savedOrigin()),
+                false));
   }
 
   private String savedOrigin() {

@@ -16,6 +16,7 @@ import io.lodestone.restore.machine.kept.KeptRepair;
 import io.lodestone.restore.machine.kept.KeptUnits;
 import io.lodestone.restore.machine.kept.MappedFiles;
 import io.lodestone.restore.machine.kept.NeededFiles;
+import io.lodestone.restore.machine.kept.SavedRootPasswords;
 import io.lodestone.restore.machine.kept.Shortfall;
 import io.lodestone.restore.machine.kept.StartCheck;
 import io.lodestone.restore.machine.kubeadm.ControlPlaneRole;
@@ -81,7 +82,7 @@ record MemberSetup(
     if (machine.root().equals(Path.of("/")) && !found.installation.member().hasOwnNetwork()) {
       ListenAddresses.requireLocal(machine.hostName(), found.listenUrls);
     }
-    MemberSetup complete = search.withEncryptionKeys(found);
+    MemberSetup complete = search.withEncryptionKeys(found).withNewRootPassword();
     List<Shortfall> shortfalls = complete.leftOut(machine, requested.files());
     if (!requested.files().isEmpty()) {
       shortfalls.addAll(NeededFiles.of(complete.check(), requested.files()).shortfalls());
@@ -95,6 +96,32 @@ record MemberSetup(
         complete.needsValues,
         Stream.concat(complete.warnings.stream(), shortfalls.stream().map(Shortfall::toWarning))
             .toList());
+  }
+
+  /** The agent could not back up the recovered cluster with the old one. */
+  private MemberSetup withNewRootPassword() throws IOException {
+    if (!request.login().replacesSaved() || request.undoes().isPresent()) {
+      return this;
+    }
+    List<String> urls =
+        Stream.concat(installation.clientUrls().stream(), request.clusterUrls().stream()).toList();
+    FileRestore restore = files;
+    List<String> rewritten = new ArrayList<>(changes.rewritten());
+    for (KeptFile file : SavedRootPasswords.changedTo(request.login().password(), preview, urls)) {
+      restore = restore.replacing(file);
+      rewritten.add(file.path());
+    }
+    return with(
+        restore,
+        new FileRestore.Changes(
+            changes.missing(),
+            changes.replaced(),
+            changes.differing(),
+            rewritten,
+            changes.renewed(),
+            changes.addedKeys()),
+        needsValues,
+        warnings);
   }
 
   /** Returns what the backup has, and a recovery does not bring back to the machine. */

@@ -11,13 +11,15 @@ import java.util.Optional;
  *
  * @param certificateFile on each member's machine, like {@code keyFile}
  * @param origin says where the user and the password came from
+ * @param replacesSaved whether the recovery gives root this password, so that agents need it too
  */
 public record MemberLogin(
     Optional<String> user,
     String password,
     Optional<String> certificateFile,
     Optional<String> keyFile,
-    Optional<String> origin) {
+    Optional<String> origin,
+    boolean replacesSaved) {
   public static final MemberLogin NONE =
       new MemberLogin(Optional.empty(), "", Optional.empty(), Optional.empty());
 
@@ -26,7 +28,7 @@ public record MemberLogin(
       String password,
       Optional<String> certificateFile,
       Optional<String> keyFile) {
-    this(user, password, certificateFile, keyFile, Optional.empty());
+    this(user, password, certificateFile, keyFile, Optional.empty(), false);
   }
 
   /** Takes the login and the certificate, and reads the password. */
@@ -37,16 +39,22 @@ public record MemberLogin(
         login.map(Credentials::password).orElse(""),
         access.tls().certificateFile().map(file -> file.toAbsolutePath().toString()),
         access.tls().keyFile().map(file -> file.toAbsolutePath().toString()),
-        access.login().origin());
+        access.login().origin(),
+        false);
   }
 
   /** Returns this certificate with the user of another login. */
   public MemberLogin withUserOf(MemberLogin other) {
-    return new MemberLogin(other.user, other.password, certificateFile, keyFile, other.origin);
+    return new MemberLogin(
+        other.user, other.password, certificateFile, keyFile, other.origin, other.replacesSaved);
   }
 
   public MemberLogin withOrigin(Optional<String> other) {
-    return new MemberLogin(user, password, certificateFile, keyFile, other);
+    return new MemberLogin(user, password, certificateFile, keyFile, other, replacesSaved);
+  }
+
+  public MemberLogin replacingSaved() {
+    return new MemberLogin(user, password, certificateFile, keyFile, origin, true);
   }
 
   @Override

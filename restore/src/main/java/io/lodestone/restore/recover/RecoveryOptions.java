@@ -65,8 +65,9 @@ final class RecoveryOptions {
   }
 
   HostOptions hostOptions() {
+    MemberLogin given = resetsRootPassword ? login.replacingSaved() : login;
     return new HostOptions(
-        new SurveyRequest(installation, List.of(), login, replacesFiles, map),
+        new SurveyRequest(installation, List.of(), given, replacesFiles, map),
         restoresAgent,
         agentKeyset);
   }

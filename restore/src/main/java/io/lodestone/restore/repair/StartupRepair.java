@@ -331,7 +331,8 @@ public final class StartupRepair {
                         given.certificateFile(),
                         given.keyFile(),
                         Optional.of(
-                            "the password of root came from the variables of etcd's container")))
+                            "the password of root came from the variables of etcd's container"),
+                        false))
             .orElse(given);
   }
 

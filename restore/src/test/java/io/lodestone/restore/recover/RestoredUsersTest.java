@@ -168,6 +168,36 @@ final class RestoredUsersTest {
   }
 
   @Test
+  void savesResetPasswordOnlyForAgentOfThatClusterUntilUndo() throws Exception {
+    String entry =
+        "  %s: {source: {endpoints: ['%s'], user: root, password-file: /etc/lodestone/%1$s.password}, repository: /backups/%1$s}\n";
+    host.write(
+        "/etc/lodestone/agent.yaml",
+        "clusters:\n"
+            + entry.formatted("own", host.client)
+            + entry.formatted("other", "http://127.0.0.1:" + FreePorts.take()));
+    host.write("/etc/lodestone/own.password", "second");
+    host.write("/etc/lodestone/other.password", "unrelated");
+    Path own = host.machine.resolve("/etc/lodestone/own.password");
+    host.systemctl("stop");
+    rootPassword = "new";
+
+    try (Recovery recovery = resetting(RecoverySource.survivor())) {
+      assertThat(recovery.plan().hosts().get(0).files().rewritten())
+          .containsExactly("/etc/lodestone/own.password");
+      assertThat(own).hasContent("second");
+      recovery.run();
+    }
+
+    assertThat(own).hasContent("new");
+    assertThat(own.resolveSibling("other.password")).hasContent("unrelated");
+    try (Recovery recovery = Recovery.from(RecoverySource.survivor()).on(host.machine)) {
+      recovery.undo();
+    }
+    assertThat(own).hasContent("second");
+  }
+
+  @Test
   void resetsRootPasswordRightAfterSameRecoveryButOnlyOnce() throws Exception {
     try (Recovery recovery = recoveryToEarlyPoint()) {
       recovery.run();

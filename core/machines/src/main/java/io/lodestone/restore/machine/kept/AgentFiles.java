@@ -95,7 +95,7 @@ public final class AgentFiles {
     return units;
   }
 
-  private static boolean isAt(AgentSettings.Cluster cluster, Collection<String> endpoints) {
+  static boolean isAt(AgentSettings.Cluster cluster, Collection<String> endpoints) {
     return !Collections.disjoint(
         ClusterAddresses.of(cluster.endpoints()).addresses(),
         ClusterAddresses.of(endpoints).addresses());
