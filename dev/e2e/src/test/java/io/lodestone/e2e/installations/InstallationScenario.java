@@ -94,7 +94,7 @@ final class InstallationScenario implements AutoCloseable {
     installer.createCluster(lab, ca);
     client.register();
     if (installer.hasRootPassword()) {
-      client.enableAuthentication();
+      client.enableAuthentication(LabEtcdctl.ROOT_PASSWORD);
     }
     application.start(lab, client);
   }
@@ -135,6 +135,7 @@ final class InstallationScenario implements AutoCloseable {
     long point = client.put(KEY, "early");
     backUp(first, "late");
     assertProved(first.asAdmin(RECOVER + " --replace-running --at " + point));
+    client.registerAgain();
     verify("early", FOUNDERS);
   }
 
@@ -146,6 +147,7 @@ final class InstallationScenario implements AutoCloseable {
 
   private void undo() throws Exception {
     assertProved(first.asAdmin(RECOVER + " --undo"));
+    client.returnToFormerLease();
     verify("late", FOUNDERS);
   }
 

@@ -24,6 +24,7 @@ public final class LabEtcdctl {
   private Optional<String> login = Optional.empty();
   private long revision;
   private long lease;
+  private long formerLease;
 
   /** One client on the hub must call {@link #issueCertificate} first. */
   public LabEtcdctl(LabMachine hub, int port) {
@@ -50,14 +51,50 @@ public final class LabEtcdctl {
     put("/registration", "alive --lease " + Long.toHexString(lease));
   }
 
+  /**
+   * Checks that the lease has ended, as it must when a running cluster is replaced, and takes a new
+   * one.
+   */
+  public void registerAgain() throws IOException, InterruptedException {
+    hub.awaitSuccess(command(hosts, "endpoint health"));
+    assertThat(call(hosts, "lease timetolive " + Long.toHexString(lease)).required("ttl").asLong())
+        .isEqualTo(-1);
+    formerLease = lease;
+    register();
+  }
+
+  /** Expects the lease from before {@link #registerAgain}, which an undo brings back. */
+  public void returnToFormerLease() {
+    lease = formerLease;
+  }
+
   /** Turns authentication on, and logs in as root from now on. No certificate names a user. */
-  public void enableAuthentication() throws IOException, InterruptedException {
-    String root = "root:" + ROOT_PASSWORD;
+  public void enableAuthentication(String password) throws IOException, InterruptedException {
+    String root = "root:" + password;
     for (String step :
         List.of("user add " + root, "role add root", "user grant-role root root", "auth enable")) {
       hub.run(command(hosts, step));
     }
-    login = Optional.of(root);
+    usePassword(password);
+  }
+
+  /** Logs in as root with this password from now on. */
+  public void usePassword(String password) {
+    login = Optional.of("root:" + password);
+  }
+
+  public void changePassword(String password) throws IOException, InterruptedException {
+    hub.run("echo " + password + " | " + command(hosts, "user passwd root --interactive=false"));
+    usePassword(password);
+  }
+
+  public void assertRefusesPassword(String password) throws IOException, InterruptedException {
+    assertThat(hub.query("! " + commandWithoutLogin(hosts, "--user root:" + password + " get /")))
+        .contains("authentication failed");
+  }
+
+  public void deletePrefix(String prefix) throws IOException, InterruptedException {
+    hub.run(command(hosts, "del --prefix " + prefix));
   }
 
   /** Adds a user who may use only this prefix. The name is also the password. */

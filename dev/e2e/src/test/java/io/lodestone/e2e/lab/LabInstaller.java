@@ -16,6 +16,7 @@ public enum LabInstaller {
   AUTOBASE("autobase"),
   PIGSTY("pigsty"),
   HAND_WRITTEN("hand-written"),
+  HARDENED("hardened"),
   EXTERNAL_ETCD("external-etcd");
 
   /** A name that all members' certificates have, and that is no machine's. */
@@ -88,6 +89,7 @@ public enum LabInstaller {
       case KUBESPRAY -> KubeadmLab.FOUNDERS.stream().map(host -> "etcd-member-" + host).toList();
       case PIGSTY -> List.of("etcd-1", "etcd-2", "etcd-3");
       case AUTOBASE, HAND_WRITTEN -> List.of("server");
+      case HARDENED -> List.of("server", "peer");
       case EXTERNAL_ETCD -> List.of();
     };
   }
