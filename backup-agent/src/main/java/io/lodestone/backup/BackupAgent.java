@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the thread that calls {@link #run}, except for {@link #stop}, {@link
  * #requestBase}, {@link #requestSynthesis} and {@link #requestAudit}.
  */
-public final class BackupAgent {
+final class BackupAgent {
   private static final Logger LOG = LoggerFactory.getLogger(BackupAgent.class);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 

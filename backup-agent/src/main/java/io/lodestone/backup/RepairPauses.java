@@ -8,7 +8,7 @@ import java.time.Duration;
  * back at once, so that the cluster is not asked for one snapshot after the other. Confined to one
  * thread.
  */
-public final class RepairPauses {
+final class RepairPauses {
 
   private static final Duration SOON = Duration.ofMinutes(1);
 

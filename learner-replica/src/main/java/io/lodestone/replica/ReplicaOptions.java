@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param mode how to follow the source; {@link ReplicaMode#RAFT} also listens at the peer address
  *     of {@code serving}
  */
-public record ReplicaOptions(
+record ReplicaOptions(
     ClientOptions source,
     Duration pollInterval,
     StoreConfig serving,

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The connections to the real clusters of a migration. */
-public final class EtcdBackend implements Backend {
+final class EtcdBackend implements Backend {
   private final EtcdConnection sourceConnection;
   private final EtcdConnection destinationConnection;
   private final Cluster source;

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /** One step of a migration as an operation. Confined to one thread. */
 @NullMarked
-public final class StepOperation implements Operation<Plan, MigrationReport> {
+final class StepOperation implements Operation<Plan, MigrationReport> {
   private final MigrationOptions options;
   private final MigrationDirectory directory;
   private final MigrationControl control;

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * their logs agree, and replicates entries and snapshots, until the {@link Handover}. Confined to
  * the migration's thread.
  */
-public final class Leader implements AutoCloseable {
+final class Leader implements AutoCloseable {
   private static final Duration SLICE = Duration.ofMillis(50);
 
   /** A member that refuses the connection for so long is not just starting. */

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * {@link Spool}, reads snapshots from their files, and skips changes that a snapshot already
  * contains. Confined to the reader's thread; {@link #close} may be called from any thread.
  */
-public final class ClusterRevisionStream implements RevisionStream {
+final class ClusterRevisionStream implements RevisionStream {
   private static final long STOP_MILLIS = TimeUnit.SECONDS.toMillis(5);
 
   private final ScratchDirectory directory;

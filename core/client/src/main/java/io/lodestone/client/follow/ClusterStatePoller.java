@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * that once and stops polling this kind. After other failures, it polls again. Runs on a thread of
  * its own.
  */
-public final class ClusterStatePoller implements Runnable {
+final class ClusterStatePoller implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(ClusterStatePoller.class);
 
   private static final Set<ErrorCode> DENIALS =

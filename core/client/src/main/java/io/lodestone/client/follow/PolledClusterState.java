@@ -13,7 +13,7 @@ import java.util.Optional;
  * newest revision, the compact revision, changes of leases, and whether users or roles have
  * changed. {@link ClusterStatePoller} puts it in. Thread-safe.
  */
-public final class PolledClusterState {
+final class PolledClusterState {
 
   /** At {@code at} the cluster's newest revision was {@code revision}. */
   record Head(long revision, Instant at) {}

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * returns them in the order of their last change. Holds one page in memory, and some 40 bytes for
  * each key. Confined to one thread.
  */
-public final class PrefixSnapshotReader implements AutoCloseable {
+final class PrefixSnapshotReader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PrefixSnapshotReader.class);
 
   private final Path file;

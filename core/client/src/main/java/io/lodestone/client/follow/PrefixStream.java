@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * fills the spool. They take turns, so only one uses the other fields. Any thread may {@link
  * #close}.
  */
-public final class PrefixStream implements RevisionStream {
+final class PrefixStream implements RevisionStream {
   private static final Logger LOG = LoggerFactory.getLogger(PrefixStream.class);
 
   private static final Duration SLICE = Duration.ofMillis(100);

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * so that no change between the two is missed. Connection failures are retried for ever; failures
  * that need a person end the stream.
  */
-public final class ResumingWatcher implements Runnable {
+final class ResumingWatcher implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(ResumingWatcher.class);
 
   private static final Duration TICK = Duration.ofMillis(100);

@@ -16,7 +16,7 @@ import java.util.Optional;
  * Downloads a snapshot on a thread of its own, while the watch continues. If a failure may be
  * temporary, the snapshot is abandoned and another one is taken; other failures end the stream.
  */
-public final class SnapshotCapture implements Runnable {
+final class SnapshotCapture implements Runnable {
   private final PendingSnapshot base;
   private final SnapshotDownload download;
   private final Path file;

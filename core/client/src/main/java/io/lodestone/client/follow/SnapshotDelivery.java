@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
  * adds what only the running cluster knows (origin, time, reason). Confined to the reader's thread;
  * {@link #close} may come from any.
  */
-public final class SnapshotDelivery implements AutoCloseable {
+final class SnapshotDelivery implements AutoCloseable {
   private final PendingSnapshot base;
   private final SnapshotDecoder decoder;
   private final List<LeaseId> leases = new ArrayList<>();

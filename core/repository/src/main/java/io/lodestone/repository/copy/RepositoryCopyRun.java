@@ -20,7 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * and the hashes that the source cluster has reported. Fails if another process is writing the
  * copy. While it copies entries, it sends heartbeats, so that no backup agent takes the copy over.
  */
-public final class RepositoryCopyRun {
+final class RepositoryCopyRun {
   private RepositoryCopyRun() {}
 
   /**

@@ -24,7 +24,7 @@ import java.util.Optional;
  * and the parts with newer rows, so a new base costs a copy that is up to date next to nothing.
  * Confined to one thread.
  */
-public final class EntrySteps implements AutoCloseable {
+final class EntrySteps implements AutoCloseable {
   private static final int MOST_ROWS = 1000;
   private static final long MOST_BYTES = 1 << 20;
 

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Finds the moments that matter in a lineage and its predecessors. Confined to one thread. */
-public final class MomentFinder {
+final class MomentFinder {
 
   private final Repository repository;
   private final Origins origins;

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * deleted, but only objects that existed before the merge began. Holds two parts of the content in
  * memory. Confined to one thread.
  */
-public final class SpanMerge {
+final class SpanMerge {
   private static final Logger LOG = LoggerFactory.getLogger(SpanMerge.class);
 
   private final EntryLog log;

@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
  * for each thousand objects, and one for each new entry. It does not notice changed bytes in an
  * object that it has read before, or in a part. Confined to one thread.
  */
-public final class PresenceCheck {
+final class PresenceCheck {
 
   /** The most entries that one round lists of a range. The next round continues after them. */
   private static final int WINDOW = 10_000;

@@ -54,7 +54,7 @@ import java.util.stream.Stream;
  * its checks. It uses no second repository and no detour: the verdict is about this repository, and
  * promises only what needs no damaged object. Used once.
  */
-public final class VerdictReader {
+final class VerdictReader {
 
   /** How long after a base the renewal of locks may take. */
   private static final Duration RENEWAL_TIME = Duration.ofMinutes(10);

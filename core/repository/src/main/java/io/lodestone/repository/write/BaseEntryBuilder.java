@@ -19,7 +19,7 @@ import java.util.List;
  * Builds the entry of the backup log that holds a base (a full snapshot): its content and its
  * header. Confined to one thread.
  */
-public final class BaseEntryBuilder {
+final class BaseEntryBuilder {
   private final BaseStart start;
   private final EntryBuilder builder;
 

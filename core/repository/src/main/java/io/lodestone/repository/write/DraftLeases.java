@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * so a snapshot may have some that the log has not seen yet. Confined to the writer's thread.
  */
 @NullMarked
-public final class DraftLeases {
+final class DraftLeases {
   /** Known only from the last snapshot. The stream reports their end only if it is asked to. */
   private final Set<LeaseId> unreported = new HashSet<>();
 

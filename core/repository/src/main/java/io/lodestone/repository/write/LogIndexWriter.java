@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * writer's thread.
  */
 @NullMarked
-public final class LogIndexWriter {
+final class LogIndexWriter {
   private static final Logger LOG = LoggerFactory.getLogger(LogIndexWriter.class);
 
   private final EntryLog log;

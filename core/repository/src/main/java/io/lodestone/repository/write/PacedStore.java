@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * Limits the average rate at which objects are created: each waits for its own size. Thread-safe.
  */
 @NullMarked
-public final class PacedStore extends ForwardingStore {
+final class PacedStore extends ForwardingStore {
   private final double bytesPerSecond;
   private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
   private final CountDownLatch lifted = new CountDownLatch(1);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * thread.
  */
 @NullMarked
-public final class PartIndexWriter {
+final class PartIndexWriter {
   private final long enoughBytes;
   private SortedIndexWriter index = new SortedIndexWriter();
 
