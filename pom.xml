@@ -89,8 +89,8 @@
     <!-- Only the program has a bill of materials. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <lint>all,-processing,-serial,-classfile,-options</lint>
-    <!-- A regular expression for the paths that Error Prone and NullAway check. -->
-    <lint.files>.*</lint.files>
+    <!-- A regular expression for the paths that Error Prone and NullAway skip. -->
+    <lint.skipped>none</lint.skipped>
 
     <aws.version>2.59.7</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -640,7 +640,7 @@
         </property>
       </activation>
       <properties>
-        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:DefaultLocale:ERROR -XepExcludedPaths:.*/target/generated-.*|(?!${lint.files}$).* -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
+        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:DefaultLocale:ERROR -XepExcludedPaths:.*/target/generated-.*|${lint.skipped} -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
       </properties>
       <build>
         <plugins>
