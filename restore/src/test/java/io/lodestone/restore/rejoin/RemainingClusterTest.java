@@ -75,9 +75,9 @@ final class RemainingClusterTest extends RepairFixture {
   void ignoresOwnMemberThatLeadsAnotherCluster() throws Exception {
     startWithoutBackup(3);
     world.found(0xbad, List.of(machine), ModelData.EMPTY);
-    assertThat(find("a1").id()).isEqualTo("a0");
+    assertThat(find("a1").id()).hasToString("a0");
     world.found(0xbad, List.of(machine, world.machine("b1")), ModelData.EMPTY);
-    assertThat(find().id()).isEqualTo("a0");
+    assertThat(find().id()).hasToString("a0");
   }
 
   @Test
