@@ -640,7 +640,9 @@
         </property>
       </activation>
       <properties>
-        <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:DefaultLocale:ERROR -XepExcludedPaths:.*/target/generated-.*|${lint.skipped} -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
+        <!-- Matters of taste. Long format strings, such as units and settings files, read better as constants. -->
+        <errorprone.off>-Xep:AvoidValueSetter:OFF -Xep:BoxingComparator:OFF -Xep:ExposedPrivateType:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF</errorprone.off>
+        <errorprone>-Xplugin:ErrorProne ${errorprone.off} -XepDisableWarningsInGeneratedCode -Xep:DefaultLocale:ERROR -XepExcludedPaths:.*/target/generated-.*|${lint.skipped} -XepOpt:NullAway:OnlyNullMarked=true</errorprone>
       </properties>
       <build>
         <plugins>
