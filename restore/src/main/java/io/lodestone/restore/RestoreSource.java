@@ -120,7 +120,7 @@ public abstract class RestoreSource {
     return this;
   }
 
-  /** Returns the {@link OpenedSource#harms} without opening the stream. */
+  /** Returns the {@code OpenedSource.harms} without opening the stream. */
   List<Harm> harms(RecoveryTarget point) throws IOException, InterruptedException {
     return List.of();
   }

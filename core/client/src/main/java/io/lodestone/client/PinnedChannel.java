@@ -90,7 +90,7 @@ final class PinnedChannel extends Channel {
   }
 
   /**
-   * Blocks while the member is identified, and throws a {@link LodestoneException} if it is not.
+   * Blocks while the member is identified, and throws a {@code LodestoneException} if it is not.
    */
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {

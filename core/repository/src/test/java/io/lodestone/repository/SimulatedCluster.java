@@ -95,9 +95,7 @@ public final class SimulatedCluster {
     return List.of(new Complete(revision, now));
   }
 
-  /**
-   * @param compacted -1 for never
-   */
+  /** Returns a base of the present state; {@code compacted} is -1 for never. */
   public List<StreamItem> base(Reason reason, long compacted) {
     now = now.plusSeconds(1);
     List<StreamItem> items = new ArrayList<>();

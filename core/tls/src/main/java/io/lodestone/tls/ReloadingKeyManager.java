@@ -105,7 +105,7 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
 
   private synchronized X509ExtendedKeyManager newest() {
     X509ExtendedKeyManager now = files.lastUsable();
-    if (now != current) {
+    if (!now.equals(current)) {
       former = current;
       current = now;
     }

@@ -166,7 +166,7 @@ public final class ColdMigration {
         return load(name, source, plan, consent);
       }
 
-      /** Has nothing to add, since the load fails unless every member has the source's hash. */
+      // Has nothing to add, since the load fails unless every member has the source's hash.
       @Override
       public List<Shortfall> prove(Plan plan, Moved result) {
         return List.of();

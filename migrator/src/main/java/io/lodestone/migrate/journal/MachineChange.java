@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * One change that a migration makes to a machine.
  *
- * @param member the name of a new member, or any name by which {@link Machines} knows an old one
+ * @param member the name of a new member, or any name by which {@code Machines} knows an old one
  */
 @NullMarked
 public record MachineChange(Kind kind, String member) {

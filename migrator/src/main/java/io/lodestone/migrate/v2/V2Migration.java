@@ -92,7 +92,7 @@ public final class V2Migration {
         }
       }
 
-      /** Has nothing to add, since the copy fails if v2 has changed meanwhile. */
+      // Has nothing to add, since the copy fails if v2 has changed meanwhile.
       @Override
       public List<Shortfall> prove(Plan plan, V2Report result) {
         return List.of();

@@ -154,7 +154,7 @@ public final class StartupRepair {
         return result;
       }
 
-      /** Returns none: the data are checked again before the repair ends, and etcd may start. */
+      // Returns none: the data are checked again before the repair ends, and etcd may start.
       @Override
       public List<Shortfall> prove(Plan plan, Result result) {
         return List.of();

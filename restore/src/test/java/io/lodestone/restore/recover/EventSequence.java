@@ -124,9 +124,8 @@ public final class EventSequence {
             .flatMap(List::stream)
             .toList();
     // Most sequences are short, since each lineage makes all later events dearer.
-    for (int left = 2 + Math.min(random.nextInt(most - 1), random.nextInt(most - 1));
-        left > 0;
-        left--) {
+    int firstDraw = random.nextInt(most - 1);
+    for (int left = 2 + Math.min(firstDraw, random.nextInt(most - 1)); left > 0; left--) {
       simulation.runFor(Duration.ofSeconds(chance(15) ? 7_200 : 5 + random.nextInt(400)));
       pick(events).happen();
       noteReturns();

@@ -35,7 +35,7 @@ public interface MemberInstaller {
   /** Returns the etcd that the member will run. Fails with a hint if there is none. */
   Path program();
 
-  /** Returns the {@link Platform#serviceOptions} that the member will have. */
+  /** Returns the {@code Platform.serviceOptions} that the member will have. */
   Map<String, String> serviceOptions() throws IOException;
 
   /** Returns the part of an old member's hardening that {@link #install} would apply. */

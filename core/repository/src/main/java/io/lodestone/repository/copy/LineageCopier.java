@@ -21,7 +21,7 @@ public final class LineageCopier {
   /**
    * Updates the copy of a lineage in another repository to the present end of the lineage, also
    * while an agent writes to the original. Whenever it is interrupted, the copy can be restored up
-   * to its last entry, and the next run continues there. Fails with {@link RepositoryHeldException}
+   * to its last entry, and the next run continues there. Fails with {@code RepositoryHeldException}
    * while an agent writes to the copy, and if that log is not a copy of the original.
    */
   public static RepositoryCopyReport copy(

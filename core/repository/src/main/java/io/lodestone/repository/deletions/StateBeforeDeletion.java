@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * The set of keys that an undo brings back, each in its last state before its own deletion or
- * change. Get one from a {@link DeletionResolver}. Spills to disk. Confined to one thread.
+ * change. Get one from a {@code DeletionResolver}. Spills to disk. Confined to one thread.
  */
 public final class StateBeforeDeletion implements Closeable {
   private final DeletionLog log;

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Records which cluster has taken the place of which. {@link LineageResolver} reads the current
+ * Records which cluster has taken the place of which. {@code LineageResolver} reads the current
  * lineage from these records. Each method may be repeated, and needs no keyset. Thread-safe.
  */
 @NullMarked

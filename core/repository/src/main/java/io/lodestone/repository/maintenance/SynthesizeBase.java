@@ -58,7 +58,7 @@ public record SynthesizeBase(
   /**
    * Takes over the newest timeline of a lineage's cluster, and appends a base that is computed from
    * its newest base and the log after it; see {@link RepositoryWriter#synthesizeBase}. Fails with
-   * {@link RepositoryHeldException} while an agent writes.
+   * {@code RepositoryHeldException} while an agent writes.
    */
   public static boolean build(
       Repository repository,

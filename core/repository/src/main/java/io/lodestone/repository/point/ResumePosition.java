@@ -58,7 +58,7 @@ public record ResumePosition(Lineage lineage, long seq, Sha256 hash, Optional<En
   }
 
   /**
-   * Fails with an {@link UnauthenticatedException} unless the keyset vouches for the log's newest
+   * Fails with an {@code UnauthenticatedException} unless the keyset vouches for the log's newest
    * entry, {@code seq}, and for its newest base.
    */
   public static void requireVouched(EntryLog log, long seq) throws IOException {

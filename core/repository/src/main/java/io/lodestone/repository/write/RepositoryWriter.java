@@ -175,7 +175,7 @@ public final class RepositoryWriter implements RevisionSink {
   }
 
   /**
-   * Takes over a lineage and starts the heartbeat. Fails with {@link RepositoryHeldException} while
+   * Takes over a lineage and starts the heartbeat. Fails with {@code RepositoryHeldException} while
    * another holder is alive.
    */
   static RepositoryWriter open(
@@ -718,7 +718,7 @@ public final class RepositoryWriter implements RevisionSink {
     ahead.ifPresent(entries::add);
     base.map(BaseEntryBuilder::entryBuilder).ifPresent(entries::add);
     for (CommitOperation step : steps) {
-      boolean mayExist = logWriter.isInDoubt() && step == steps.peek();
+      boolean mayExist = logWriter.isInDoubt() && step.equals(steps.peek());
       if (step instanceof CommitOperation.Append append && !mayExist) {
         entries.add(append.entry());
       }

@@ -58,7 +58,7 @@ public final class Writers {
   }
 
   /**
-   * Takes the newest timeline of a cluster over, or begins its first. Fails with {@link
+   * Takes the newest timeline of a cluster over, or begins its first. Fails with {@code
    * RepositoryHeldException} while another agent holds it. Fails, and changes nothing, if the
    * existing backup has other encryption keys. Fails too if the store cannot keep writers apart.
    */
@@ -127,7 +127,7 @@ public final class Writers {
   }
 
   /**
-   * Begins the next timeline in place of a damaged lineage, which stays as it is. Fails with {@link
+   * Begins the next timeline in place of a damaged lineage, which stays as it is. Fails with {@code
    * RepositoryHeldException} while another agent holds one of the two.
    *
    * @param damaged the newest timeline of a cluster

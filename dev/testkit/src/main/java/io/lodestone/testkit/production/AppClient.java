@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 
 /**
  * The calls that the applications make. Names of keys are relative to {@link Applications#PREFIX}.
- * A failed call throws {@link StatusRuntimeException}. Thread-safe.
+ * A failed call throws {@code StatusRuntimeException}. Thread-safe.
  *
  * @param route returns the channel for the next call
  */

@@ -44,7 +44,7 @@ final class DiskChannel extends FileChannel {
   }
 
   /**
-   * In the JDK, an interrupt closes a FileChannel, but not the streams that {@link Files} opens.
+   * In the JDK, an interrupt closes a FileChannel, but not the streams that {@code Files} opens.
    */
   void closeOnInterrupt() {
     interruptible = true;

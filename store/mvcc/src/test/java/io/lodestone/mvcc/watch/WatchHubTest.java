@@ -98,7 +98,7 @@ class WatchHubTest {
                 assertThat(changes).allMatch(Change::lacksPrevious);
               }
 
-              /** Called after the hub has said that it needs no previous values. */
+              // Called after the hub has said that it needs no previous values.
               @Override
               public boolean needsPrevious() {
                 hub.watch(new WatchRequest(KeyRange.all(), 0, Set.of(), true), sink);

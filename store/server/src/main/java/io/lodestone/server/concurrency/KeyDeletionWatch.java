@@ -46,7 +46,7 @@ public final class KeyDeletionWatch implements ChangeListener {
     waiting.computeIfPresent(
         key,
         (same, all) -> {
-          all.removeIf(other -> other == deleted);
+          all.remove(deleted);
           return all.isEmpty() ? null : all;
         });
   }

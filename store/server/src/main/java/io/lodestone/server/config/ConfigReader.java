@@ -1,5 +1,6 @@
 package io.lodestone.server.config;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.lodestone.ports.config.TlsConfig;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
@@ -126,6 +127,7 @@ final class ConfigReader {
     }
   }
 
+  @FormatMethod
   private static InvalidConfigException time(String format, Object... numbers) {
     return new InvalidConfigException(
         String.format(Locale.ROOT, format, numbers),

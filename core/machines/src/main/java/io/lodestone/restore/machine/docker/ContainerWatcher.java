@@ -35,7 +35,7 @@ public record ContainerWatcher(AgentUnit agent, Installation installation) imple
     return "lodestone-repair-docker-" + container + ".service";
   }
 
-  /** Returns the file below {@link RepairUnit#FOLDER} that turns the repair on. */
+  /** Returns the file below {@link UnitFile#FOLDER} that turns the repair on. */
   public static String dropIn(String container) {
     return ENGINE + ".d/lodestone-repair-" + container + ".conf";
   }

@@ -475,7 +475,7 @@ final class S3ObjectStore implements ObjectStore, ReportsOverload {
   }
 
   private synchronized void goTo(String region, S3Client refused) {
-    if (client == refused) {
+    if (client.equals(refused)) {
       client = make(region);
     }
   }

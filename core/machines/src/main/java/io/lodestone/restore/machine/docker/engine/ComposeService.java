@@ -38,7 +38,7 @@ public record ComposeService(
 
   /**
    * Returns the existing files that are known without asking Compose, which may not be installed.
-   * {@link ComposeProject} has all.
+   * {@code ComposeProject} has all.
    */
   public List<String> namedFiles(Machine machine) throws IOException {
     List<String> names = new ArrayList<>(withOverride(machine).files());
