@@ -33,8 +33,8 @@ final class ReplacementFaultsTest {
         "removed under its clients | members/MemberReplacement | seen.error().isPresent() | false",
         "removed although it is needed | members/MemberReplacement | machines.verify(forced) | machines.verify(true)",
         "the migration does not end | members/MemberReplacement | machines.releaseNewMembers(forced) | machines.releaseNewMembers(false)",
-        "the leader is removed | members/Membership | leader = leaderOutside(leaving) | leader = currentLeader()",
-        "the quorum is lost | members/Membership | requireAnswer(id); | ;"
+        "the leader is removed | members/Membership | leaderOutside(leaving); | ;",
+        "the quorum is lost | members/Membership | !changes.survey().reaches(id) | false"
       })
   void findsFaultInMemberReplacement(String violation, String file, String text, String fault)
       throws Exception {

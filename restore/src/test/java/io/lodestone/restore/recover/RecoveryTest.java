@@ -1189,7 +1189,7 @@ final class RecoveryTest {
     assertThat(machine.resolve("/etc/lodestone/own.json")).hasContent(KEYSET.toJson());
     assertThat(machine.resolve("/etc/lodestone/other.json")).doesNotExist();
     assertThat(warnings)
-        .filteredOn(text -> text.contains("keyset"))
+        .filteredOn(text -> text.contains("cannot back up"))
         .as("the plan's warning, and the shortfall at the end")
         .hasSize(2)
         .allSatisfy(
