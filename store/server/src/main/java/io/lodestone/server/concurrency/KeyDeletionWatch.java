@@ -42,11 +42,12 @@ public final class KeyDeletionWatch implements ChangeListener {
     return deleted;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Each waiter has a future of its own.
   private void remove(ByteString key, CompletableFuture<Void> deleted) {
     waiting.computeIfPresent(
         key,
         (same, all) -> {
-          all.remove(deleted);
+          all.removeIf(other -> other == deleted);
           return all.isEmpty() ? null : all;
         });
   }
