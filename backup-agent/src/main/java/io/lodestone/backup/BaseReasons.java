@@ -52,11 +52,14 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
     if (hasDiverged(lineage, revision)) {
       return Optional.of(Reason.DIVERGED);
     }
+    return haveUsersChanged(lineage) ? Optional.of(Reason.AUTH_CHANGED) : Optional.empty();
+  }
+
+  /** Whether the cluster's users and roles differ from those of the newest base. */
+  boolean haveUsersChanged(Lineage lineage) throws IOException, InterruptedException {
     return prefix.isEmpty()
-            && !connection.isKine()
-            && UserGrants.haveChanged(connection, sideStateOfBase(lineage))
-        ? Optional.of(Reason.AUTH_CHANGED)
-        : Optional.empty();
+        && !connection.isKine()
+        && UserGrants.haveChanged(connection, sideStateOfBase(lineage));
   }
 
   /** A base of a cluster that has gone back meanwhile has to begin a new timeline. */

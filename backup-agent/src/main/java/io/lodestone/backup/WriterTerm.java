@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -248,6 +249,9 @@ final class WriterTerm implements AutoCloseable {
                   openFirstBase(start.members(), firstBase.get()),
                   Checkpoint.beforeBase(start.members().endpoints()))
               : openAfterLog(start.members())) {
+        if (firstBase.isEmpty() && stopCondition == StopCondition.FOLLOW) {
+          requestBaseIfUsersChanged(start.members());
+        }
         session = session(stream, hashScheduler, bases);
         session.storeCompactionAtTarget(compacted);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
@@ -268,6 +272,14 @@ final class WriterTerm implements AutoCloseable {
       if (stopCondition != StopCondition.FOLLOW && !mustEnd()) {
         hashScheduler.finish();
       }
+    }
+  }
+
+  /** Covers the time between the comparison at the start and the opening of the stream. */
+  private void requestBaseIfUsersChanged(EtcdConnection members)
+      throws IOException, InterruptedException {
+    if (reasons(members).haveUsersChanged(writer.lineage())) {
+      CompletableFuture<Boolean> unused = requests.requestSnapshot(Reason.AUTH_CHANGED);
     }
   }
 

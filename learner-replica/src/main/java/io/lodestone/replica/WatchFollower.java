@@ -241,9 +241,16 @@ final class WatchFollower implements SourceFollower, Promotable {
     }
     EtcdClusterSource same =
         HistoryMatch.lastChange(engine.get()).map(source::whichMade).orElse(source);
-    return usersChanged.test(engine.get().auth())
-        ? same.openAtBase(Reason.AUTH_CHANGED)
-        : same.openAfter(engine.get().revision(), engine.get().leases().list());
+    RevisionStream changes = same.openAfter(engine.get().revision(), engine.get().leases().list());
+    boolean continues = false;
+    try {
+      continues = !usersChanged.test(engine.get().auth());
+    } finally {
+      if (!continues) {
+        changes.close();
+      }
+    }
+    return continues ? changes : same.openAtBase(Reason.AUTH_CHANGED);
   }
 
   private void take(StreamItem item) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.etcdserverpb.AuthGrpc;
+import io.lodestone.api.etcdserverpb.AuthRoleAddRequest;
 import io.lodestone.api.etcdserverpb.AuthUserChangePasswordRequest;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.AuthState;
@@ -61,6 +62,21 @@ final class AuthChangesTest {
                 ClientOptions.of("https://" + cluster.etcd.endpoints().get(0)).withTls(tls))) {
       addUsers(cluster.etcd);
       followChanges(cluster, root);
+    }
+  }
+
+  @Test
+  void reportsChangeThatFollowsTheOpeningOfStreamWithoutBase() throws Exception {
+    try (TestCluster cluster = TestCluster.start(EtcdRelease.of("3.5"), folder, 1);
+        RevisionStream unused =
+            cluster
+                .living(cluster.connection, cluster.follow())
+                .reportingAuthChangesTo(changes::incrementAndGet)
+                .openAfter(1)) {
+      cluster.connection.write(
+          AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName("app").build());
+
+      awaitChanges(1);
     }
   }
 

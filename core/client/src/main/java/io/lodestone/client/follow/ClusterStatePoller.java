@@ -43,6 +43,7 @@ final class ClusterStatePoller implements Runnable {
       EnumSet.of(ErrorCode.PERMISSION_DENIED, ErrorCode.USER_EMPTY);
 
   private static final int REFUSALS = 4;
+  private static final long NO_EPOCH = -1;
 
   private enum Topic {
     HEAD,
@@ -88,13 +89,13 @@ final class ClusterStatePoller implements Runnable {
   private final Set<LeaseId> toTrack = new HashSet<>();
 
   @GuardedBy("lock")
-  private long leaseEpoch = -1;
+  private long leaseEpoch = NO_EPOCH;
 
   @GuardedBy("lock")
   private Optional<AuthProbe.Reading> knownAuth = Optional.empty();
 
   @GuardedBy("lock")
-  private long authEpoch = -1;
+  private long authEpoch = NO_EPOCH;
 
   private long nextAuthPoll = System.nanoTime();
   private volatile Optional<Runnable> authListener = Optional.empty();
@@ -139,17 +140,21 @@ final class ClusterStatePoller implements Runnable {
     }
   }
 
-  /** Called by the watching thread before the base is taken: changes of users count from now on. */
-  void followAuth(long epoch) throws InterruptedException {
-    attempt(
-        Topic.AUTH,
-        () -> {
-          AuthProbe.Reading now = auth.read();
-          synchronized (lock) {
-            authEpoch = epoch;
-            knownAuth = Optional.of(now);
-          }
-        });
+  /**
+   * Changes of users count from now on. If the users cannot be read now, the next poll that reads
+   * them reports a change, since it cannot rule one out.
+   */
+  void followAuth(long epoch) {
+    Optional<AuthProbe.Reading> now = Optional.empty();
+    try {
+      now = forbidden.contains(Topic.AUTH) ? Optional.empty() : Optional.of(auth.read());
+    } catch (LodestoneException e) {
+      failed(Topic.AUTH, e);
+    }
+    synchronized (lock) {
+      authEpoch = epoch;
+      knownAuth = now;
+    }
   }
 
   @Override
@@ -212,11 +217,11 @@ final class ClusterStatePoller implements Runnable {
       before = knownAuth;
       epoch = authEpoch;
     }
-    if (before.isEmpty()) {
+    if (epoch == NO_EPOCH) {
       return;
     }
     AuthProbe.Reading now = auth.read();
-    if (!now.hasChangedSince(before.get()) || options.ownAuthChanges().getAsBoolean()) {
+    if (!before.map(now::hasChangedSince).orElse(true) || options.ownAuthChanges().getAsBoolean()) {
       return;
     }
     if (authListener.isEmpty()) {
@@ -238,13 +243,14 @@ final class ClusterStatePoller implements Runnable {
       refusals.remove(topic);
       failing.remove(topic);
     } catch (LodestoneException e) {
-      if (stopped.getCount() > 0) {
-        failed(topic, e);
-      }
+      failed(topic, e);
     }
   }
 
   private void failed(Topic topic, LodestoneException failure) {
+    if (stopped.getCount() == 0) {
+      return;
+    }
     if (isForGood(topic, failure)) {
       forbidden.add(topic);
       logFailure(topic, failure, "cannot poll this; continuing without it");

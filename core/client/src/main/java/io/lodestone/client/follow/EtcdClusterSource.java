@@ -28,7 +28,8 @@ import java.util.Optional;
  *
  * <p>If authentication is on, a base needs the root role, and a stream without a base needs READ on
  * all keys. If a lease ends while no stream is open, the next stream reports that only if its
- * reader names the lease.
+ * reader names the lease. Changes of users are reported from the moment that a stream is open, so a
+ * reader that continues a copy compares its users after that moment.
  *
  * <p>While nothing changes, the cluster is asked for its revision once per heartbeat. A {@code
  * Complete} with the same revision and a later time means that nothing has changed.
@@ -117,6 +118,7 @@ public final class EtcdClusterSource implements RevisionSource {
     authListener.ifPresent(side::reportAuthChangesTo);
     if (base.isEmpty()) {
       side.followLeases(polled.epoch(), List.copyOf(leases));
+      side.followAuth(polled.epoch());
     }
     ResumingWatcher watcher =
         new ResumingWatcher(

@@ -136,9 +136,6 @@ final class ResumingWatcher implements Runnable {
   @Override
   public void run() {
     try {
-      if (baseDue.isEmpty()) {
-        side.followAuth(polled.epoch());
-      }
       while (!isStopped()) {
         follow();
       }

@@ -95,6 +95,25 @@ class ClusterStatePollerTest {
   }
 
   @Test
+  void reportsChangeOfUsersThatCouldNotBeReadAtTheStart() {
+    ClusterStatePoller late =
+        new ClusterStatePoller(connection, polled, cluster.follow(), Clock.systemUTC());
+    side.stop();
+    member.refuse(ErrorCode.TIMEOUT);
+    late.followAuth(polled.beginBase());
+    member.refuseNothing();
+    addUser();
+
+    Thread polling = new Thread(late, "late");
+    polling.start();
+    try {
+      await().atMost(TIMEOUT).until(() -> polled.take(Long.MAX_VALUE).authChanged());
+    } finally {
+      late.stop();
+    }
+  }
+
+  @Test
   void whatTheUserMayNotSeeIsLeftAlone() {
     member.refuse(ErrorCode.PERMISSION_DENIED);
     AtomicInteger seen = new AtomicInteger();
