@@ -35,9 +35,12 @@ final class TutorialTest {
       Pattern.compile(
           "(?ms)(?:^<!-- repeat until: ([^\n]+) -->\n)?^```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```\n)?");
 
-  /** Ages, and ids or amounts with their units. Plain numbers of up to three digits must agree. */
+  /**
+   * The agent's machine and build, ages, and ids or amounts with their units. Plain numbers of up
+   * to three digits must agree.
+   */
   private static final Pattern VARYING =
-      Pattern.compile("just now|\\d+ \\w+ ago|[\\d.,]+ (ms|s|B|KiB|MiB)\\b|(?=\\S*\\d)\\S{4,}");
+      Pattern.compile("(?<=agent on )\\S+|(?<=: writing, ).*(?=, last seen)|just now|\\d+ \\w+ ago|[\\d.,]+ (ms|s|B|KiB|MiB)\\b|(?=\\S*\\d)\\S{4,}");
 
   /** Lines that depend on the machine's speed, or on what ran there before. */
   private static final Pattern OCCASIONAL =
