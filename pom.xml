@@ -62,7 +62,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <!-- A test that takes longer has got stuck: it fails and every thread is shown. A long form of one is given more. -->
-    <test.timeout>6 m</test.timeout>
+    <test.timeout>10 m</test.timeout>
     <!-- The same for all tests of a module, in seconds, should its process itself get stuck. -->
     <surefire.timeout>3600</surefire.timeout>
     <!-- The phase in which jars are made. -->

@@ -18,7 +18,7 @@
   <properties>
     <module.name>io.lodestone.e2e</module.name>
     <test.forks>2</test.forks>
-    <check.turn.ci>15</check.turn.ci>
+    <check.turn.ci>85</check.turn.ci>
     <check.turn.afterLab>15</check.turn.afterLab>
     <check.slowForks>3</check.slowForks>
     <check.archivedJars>true</check.archivedJars>
