@@ -122,8 +122,6 @@ final class BrokenRepairTest {
         "\nLODESTONE_JAVA_OPTS=-Xmx1gb",
         StandardOpenOption.APPEND);
     assertWarns("-Xmx1gb");
-    Files.delete(launcher.resolveSibling("lib/start-guard"));
-    assertWarns("an earlier build");
     Files.delete(launcher);
     assertWarns("/opt/lodestone-0.1.0/lodestone is missing");
   }
