@@ -87,6 +87,12 @@ final class KubeadmCluster {
                 .formatted(name));
   }
 
+  /** After a recovery to a point before the last write, which need not survive any more. */
+  void assertLastWriteIsUndone() throws IOException, InterruptedException {
+    String name = written.remove(written.size() - 1);
+    assertThat(first().query("kubectl get configmap " + name + " --ignore-not-found")).isEmpty();
+  }
+
   /** Returns a time up to which everything is backed up. */
   String backedUpTime() throws IOException, InterruptedException {
     assertWriteReachesBackup();

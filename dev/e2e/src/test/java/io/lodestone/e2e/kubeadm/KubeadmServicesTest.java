@@ -49,6 +49,7 @@ final class KubeadmServicesTest {
           .containsPattern("(?m)joined after this point: " + LATE_WORKER + "$")
           .contains("systemctl restart kubelet");
 
+      cluster.assertLastWriteIsUndone();
       kept.assertAnswersOn(founders);
       deleted.assertAnswersOn(founders);
       late.assertGoneFrom(founders);

@@ -280,7 +280,7 @@ final class RecoverRejoinTest {
     machine.run(
         "echo ETCD_LISTEN_CLIENT_URLS=https://127.0.0.1:" + FreePorts.take() + " >>" + SETTINGS);
     assertThatThrownBy(() -> machine.run("lodestone recover --yes --rejoin --quorum-timeout=15s"))
-        .hasMessageContaining("starting the learner timed out");
+        .hasMessageContaining("starting the learner did not succeed within 15 s");
     machine.run("systemctl stop etcd; sed -i '$d' " + SETTINGS);
     changeStoredValue(machine.path(DATA));
 
