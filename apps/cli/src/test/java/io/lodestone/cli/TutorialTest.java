@@ -40,7 +40,8 @@ final class TutorialTest {
    * to three digits must agree.
    */
   private static final Pattern VARYING =
-      Pattern.compile("(?<=agent on )\\S+|(?<=: writing, ).*(?=, last seen)|just now|\\d+ \\w+ ago|[\\d.,]+ (ms|s|B|KiB|MiB)\\b|(?=\\S*\\d)\\S{4,}");
+      Pattern.compile(
+          "(?<=agent on )\\S+|(?<=: writing, ).*(?=, last seen)|just now|\\d+ \\w+ ago|[\\d.,]+ (ms|s|B|KiB|MiB)\\b|(?=\\S*\\d)\\S{4,}");
 
   /** Lines that depend on the machine's speed, or on what ran there before. */
   private static final Pattern OCCASIONAL =
