@@ -21,6 +21,7 @@ public enum Harm {
     try (InputStream in = store.read(name, 0, Integer.MAX_VALUE)) {
       bytes = in.readAllBytes();
     }
+    bytes = Arrays.copyOf(bytes, Math.max(1, bytes.length)); // An empty marker gets a stray byte.
     switch (this) {
       case FLIPPED_IN_THE_HEADER -> bytes[Math.min(30, bytes.length - 1)] ^= 0x10;
       case FLIPPED_AT_THE_END -> bytes[bytes.length - 1] ^= 0x10;
