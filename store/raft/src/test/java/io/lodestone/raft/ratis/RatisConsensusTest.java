@@ -46,7 +46,7 @@ class RatisConsensusTest {
       Member leader = cluster.leader();
       Member follower = cluster.follower();
       leader.put("a", "1");
-      long before = leader.consensus.appliedIndex();
+      long before = leader.consensus.committedIndex();
 
       follower.consensus.replicateEmptyEntry().join();
       leader.consensus.replicateEmptyEntry().join();
