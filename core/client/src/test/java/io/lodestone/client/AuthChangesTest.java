@@ -67,16 +67,18 @@ final class AuthChangesTest {
 
   @Test
   void reportsChangeThatFollowsTheOpeningOfStreamWithoutBase() throws Exception {
-    try (TestCluster cluster = TestCluster.start(EtcdRelease.of("3.5"), folder, 1);
-        RevisionStream unused =
-            cluster
-                .living(cluster.connection, cluster.follow())
-                .reportingAuthChangesTo(changes::incrementAndGet)
-                .openAfter(1)) {
-      cluster.connection.write(
-          AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName("app").build());
+    try (TestCluster cluster = TestCluster.start(EtcdRelease.of("3.5"), folder, 1)) {
+      RevisionStream stream =
+          cluster
+              .living(cluster.connection, cluster.follow())
+              .reportingAuthChangesTo(changes::incrementAndGet)
+              .openAfter(1);
+      try (stream) {
+        cluster.connection.write(
+            AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName("app").build());
 
-      awaitChanges(1);
+        awaitChanges(1);
+      }
     }
   }
 
