@@ -22,11 +22,13 @@ import io.lodestone.testkit.SecuredEtcd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,8 +127,16 @@ final class ReverseReplicationTest {
       Map<Phase, Long> requests = new ConcurrentHashMap<>();
       move.onPhase(phase -> requests.put(phase, requestsForTtls(move.old)));
 
-      CompletableFuture<Void> run = move.start(move.migration(true));
+      CompletableFuture<Void> run = move.start(move.migration(false));
       move.startDestination();
+      move.awaitPhase(run, Phase.STEADY);
+      // After its base, the stream reads each lease in the background. No writer waits for that.
+      AtomicLong seen = new AtomicLong();
+      await()
+          .during(Duration.ofSeconds(3))
+          .atMost(Move.TIMEOUT)
+          .until(() -> seen.getAndSet(requestsForTtls(move.old)) == seen.get());
+      move.migration(false).requestCutover();
       move.awaitPhase(run, Phase.REVERSE_SYNC);
       move.migration(false).rollback();
       run.join();
