@@ -156,6 +156,8 @@ final class ControlPlaneTest {
             "test-access",
             "AWS_SECRET_ACCESS_KEY",
             "test-secret",
+            "KEYSET",
+            Keyset.generate().toJson(),
             "AWS_EC2_METADATA_DISABLED",
             "true"));
 
