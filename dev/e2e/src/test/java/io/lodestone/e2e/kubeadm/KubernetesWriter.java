@@ -100,12 +100,20 @@ final class KubernetesWriter {
         if (e.getCode() == 409 && attempt > 0) {
           return;
         }
-        if (attempt == 10 || (e.getCode() > 0 && e.getCode() != 429)) {
+        if (attempt == 10 || (e.getCode() > 0 && !asksToWait(e))) {
           throw e;
         }
-        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(e.getCode() == 429 ? 1000 : 100));
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(asksToWait(e) ? 1000 : 100));
       }
     }
+  }
+
+  /** An API server sends both answers with Retry-After, which client-go obeys. */
+  private static boolean asksToWait(KubernetesClientException failure) {
+    return failure.getCode() == 429
+        || (failure.getCode() == 503
+            && failure.getStatus() != null
+            && "apiserver is shutting down".equals(failure.getStatus().getMessage()));
   }
 
   private String stop() throws IOException, InterruptedException {
