@@ -10,12 +10,10 @@ import io.lodestone.relocation.host.TcpConnection;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -29,7 +27,7 @@ record ConnectedClients(Layout layout, Hosts hosts) {
     for (String host : side) {
       before.put(host, incoming(host, ofOldMembers, errors));
     }
-    List<TcpConnection> origins = origins(new HashMap<>(errors));
+    ConnectionOrigins origins = origins(new HashMap<>(errors));
     Set<String> clients = new TreeSet<>();
     for (Map.Entry<String, List<TcpConnection>> host : before.entrySet()) {
       // Only a connection that has lasted through the search for its origin can be told from ours.
@@ -37,7 +35,7 @@ record ConnectedClients(Layout layout, Hosts hosts) {
               Set.copyOf(host.getValue()),
               Set.copyOf(incoming(host.getKey(), ofOldMembers, errors)))
           .stream()
-          .flatMap(one -> describe(one, origins).stream())
+          .flatMap(one -> origins.client(host.getKey(), one).stream())
           .forEach(client -> clients.add(client + " at " + host.getKey().replaceFirst(".*@", "")));
     }
     return new Connections(
@@ -61,13 +59,14 @@ record ConnectedClients(Layout layout, Hosts hosts) {
   }
 
   /** All connections from a machine that cannot be asked count as clients. */
-  private List<TcpConnection> origins(Map<String, String> errors)
+  private ConnectionOrigins origins(Map<String, String> errors)
       throws IOException, InterruptedException {
-    List<TcpConnection> origins = new ArrayList<>(hosts.ownConnections(layout.clientPorts()));
+    List<TcpConnection> own = hosts.ownConnections(layout.clientPorts());
+    Map<String, List<TcpConnection>> byHost = new LinkedHashMap<>();
     for (String host : Iterables.concat(layout.oldHosts(), layout.newHosts())) {
-      origins.addAll(ask(host, errors, one -> one.connections(layout.clientPorts())));
+      byHost.put(host, ask(host, errors, one -> one.connections(layout.clientPorts())));
     }
-    return origins;
+    return new ConnectionOrigins(own, byHost);
   }
 
   /**
@@ -82,32 +81,5 @@ record ConnectedClients(Layout layout, Hosts hosts) {
       errors.put(host, FailureText.reason(e));
       return List.of();
     }
-  }
-
-  private static Optional<String> describe(TcpConnection incoming, List<TcpConnection> origins) {
-    Optional<TcpConnection> origin =
-        origins.stream()
-            .filter(incoming::isOtherEndOf)
-            .findFirst()
-            .or(() -> forwardedOrigin(incoming, origins));
-    if (origin.filter(TcpConnection::managed).isPresent()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        incoming.remoteAddress()
-            + origin
-                .map(TcpConnection::program)
-                .filter(name -> !name.isEmpty())
-                .map(name -> " (" + name + ")")
-                .orElse(""));
-  }
-
-  /** Behind a published port, the member's end has another address than the one that was called. */
-  private static Optional<TcpConnection> forwardedOrigin(
-      TcpConnection incoming, List<TcpConnection> origins) {
-    return origins.stream()
-        .filter(origin -> origin.local().equals(incoming.remote()))
-        .filter(any -> !incoming.remoteAddress().matches("127\\..*|\\[::1]"))
-        .min(Comparator.comparing(TcpConnection::managed));
   }
 }
