@@ -15,7 +15,7 @@ import io.lodestone.repository.storage.Repository;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
-import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamItem.SideState;
@@ -118,13 +118,11 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
       throws IOException, InterruptedException {
     List<SideState> known = new ArrayList<>();
     try (RevisionStream base =
-        new RepositorySource(repository, lineage).withoutDetours().openAtBase(Reason.INITIAL)) {
-      StreamItem item = base.next();
-      while (item instanceof BaseStart || item instanceof SideState) {
+        new RepositorySource(repository, lineage).withoutDetours().openSideState()) {
+      for (StreamItem item = base.next(); !(item instanceof End); item = base.next()) {
         if (item instanceof SideState state && !(state instanceof LeaseState)) {
           known.add(state);
         }
-        item = base.next();
       }
     }
     return known;

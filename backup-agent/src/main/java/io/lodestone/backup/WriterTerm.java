@@ -431,8 +431,9 @@ final class WriterTerm implements AutoCloseable {
         : setup.source().ofMembers().orElseThrow().apply(members);
   }
 
+  /** For one decision, which reads the end of the log several times. */
   private BaseReasons reasons(EtcdConnection from) {
-    return new BaseReasons(from, repository, prefix);
+    return new BaseReasons(from, repository.forReport(), prefix);
   }
 
   /** Empty while a snapshot needs a new stream, because the members have to be chosen again. */
@@ -481,7 +482,7 @@ final class WriterTerm implements AutoCloseable {
     Optional<Duration> interval = prefix.isEmpty() ? hashes.interval() : Optional.empty();
     Optional<SourceHash> last =
         interval.isPresent()
-            ? new SourceHashes(repository.log(writer.lineage())).newestComparable()
+            ? new SourceHashes(repository.forReport().log(writer.lineage())).newestComparable()
             : Optional.empty();
     Optional<Duration> sinceLast = last.map(hash -> Duration.between(hash.at(), clock.instant()));
     return new SourceHashScheduler(recorder, interval, sinceLast);

@@ -317,7 +317,7 @@ public final class BackupRepository extends RestoreSource {
       Repository view = repository.forReport();
       BackupPoint found = locate(view, point);
       boolean endsAll = endsAllLeases(view, found);
-      UsedRevisions used = new RepositorySource(repository, found.lineage()).usedRevisions();
+      UsedRevisions used = new RepositorySource(view, found.lineage()).usedRevisions();
       return Optional.of(
           new MemberRound.Choice(member, bump, point, found, endsAll, used, Instant.now(), warnings)
               .choose());
@@ -376,7 +376,7 @@ public final class BackupRepository extends RestoreSource {
     try (Repository repository = open(openStore(), listener::warning)) {
       Repository view = repository.forReport();
       RepositorySource newest = new RepositorySource(view, resolve(view, point).lineage());
-      try (RevisionStream base = atPoint(() -> newest.openAtBase(Reason.INITIAL))) {
+      try (RevisionStream base = atPoint(newest::openSideState)) {
         return RecordedMembers.read(base, RecordedMembers.lastReported(newest));
       }
     } catch (NotARepositoryException e) {

@@ -42,7 +42,7 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
   /** Reads the members of a lineage's newest base, or those that its agent has reported since. */
   public static RecordedMembers newest(RepositorySource lineage)
       throws IOException, InterruptedException {
-    try (RevisionStream base = lineage.readingAhead(0).openAtBase(StreamItem.Reason.INITIAL)) {
+    try (RevisionStream base = lineage.openSideState()) {
       return read(base, lastReported(lineage));
     }
   }

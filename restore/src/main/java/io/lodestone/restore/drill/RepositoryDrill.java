@@ -219,8 +219,7 @@ public final class RepositoryDrill {
     requireMajority(source.lineage(), plan.revision());
     Optional<MemberList> reported = RecordedMembers.lastReported(source);
     RecordedMembers members;
-    try (RevisionStream base =
-        source.at(plan.revision()).readingAhead(0).openAtBase(Reason.INITIAL)) {
+    try (RevisionStream base = source.at(plan.revision()).openSideState()) {
       members = RecordedMembers.read(base, reported);
     }
     Optional<SourceHash> captured =

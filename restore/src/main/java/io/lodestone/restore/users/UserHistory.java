@@ -10,7 +10,6 @@ import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +109,7 @@ public final class UserHistory {
 
   private static RecordedUsers read(RepositorySource source)
       throws IOException, InterruptedException {
-    try (RevisionStream base = source.openAtBase(Reason.INITIAL)) {
+    try (RevisionStream base = source.openSideState()) {
       return RecordedUsers.read(base);
     }
   }

@@ -65,7 +65,10 @@ public final class SourceHashes {
   }
 
   public Optional<SourceHash> newestComparable() throws IOException {
-    return newestComparable(RecoveryPointIndex.read(log));
+    // A large database has no hashes, and the index costs several requests.
+    return revisions().isEmpty()
+        ? Optional.empty()
+        : newestComparable(RecoveryPointIndex.read(log));
   }
 
   /** The newest hash with which the state that a restore reads can be compared. */

@@ -25,6 +25,7 @@ import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.point.RestorePlan;
 import io.lodestone.repository.point.RestoreSize;
+import io.lodestone.repository.point.SideStateStream;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionRecord;
@@ -261,6 +262,16 @@ public final class RepositorySource implements RevisionSource {
           long revision = source.until.orElse(range.end().revision());
           return new SelectedStateStream(recoveryPoints, range, revision, KeyRanges.of(keys));
         });
+  }
+
+  /**
+   * Opens a stream with what {@link #openAtBase} delivers before the first row: the start of the
+   * base, and its leases, users and members.
+   */
+  public RevisionStream openSideState() throws IOException {
+    return openAvoidingDamage(
+        (source, recoveryPoints) ->
+            new SideStateStream(recoveryPoints.log(), source.start(recoveryPoints).base().seq()));
   }
 
   private interface Opening {
