@@ -11,22 +11,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Measures encrypted backups from cron into a bucket, and their restore into a data directory. The
  * peer is the script that Lodestone replaces: {@code etcdctl snapshot save} and restic, then restic
- * and {@code etcdutl snapshot restore}. Each round has a new cluster and a new bucket. Arguments: a
- * new folder, the members, the rounds, and for each size its number of keys of 1 KiB.
+ * and {@code etcdutl snapshot restore}. {@link BareClients} gives a floor. Each round has a new
+ * cluster and a new bucket. Arguments: a new folder, the members, the rounds, and for each size its
+ * number of keys of 1 KiB.
  */
 @NullMarked
 public final class ResticBench {
   private static final List<Integer> DEFAULT_KEYS = List.of(40_000, 300_000);
+  private static final Path LIBRARIES = Path.of("apps/cli/target/app/lib").toAbsolutePath();
   private static final int VALUE_BYTES = 1_024;
   private static final int KEYS_PER_TXN = 128;
 
@@ -34,20 +38,22 @@ public final class ResticBench {
   private static final int MANY_KEYS = 200_000;
 
   private enum Work {
-    FIRST_BACKUP("first backup", 0.6, 1),
-    FIRST_RESTORE("its restore", 0, 0),
-    FEW_CHANGED("next backup, after 1 % of the keys changed", 1, 2.5),
-    ALL_CHANGED("next backup, after all keys changed", 0.7, 1),
-    LAST_RESTORE("restore after that", 1, 2);
+    FIRST_BACKUP("first backup", 0.6, 1, BareClients.Task.SNAPSHOT),
+    FIRST_RESTORE("its restore", 0, 0, BareClients.Task.DOWNLOAD),
+    FEW_CHANGED("next backup, after 1 % of the keys changed", 1, 2.5, BareClients.Task.HASH),
+    ALL_CHANGED("next backup, after all keys changed", 0.7, 1, BareClients.Task.SNAPSHOT),
+    LAST_RESTORE("restore after that", 1, 2, BareClients.Task.DOWNLOAD);
 
     final String text;
     final double smallGoal;
     final double largeGoal;
+    final BareClients.Task floor;
 
-    Work(String text, double smallGoal, double largeGoal) {
+    Work(String text, double smallGoal, double largeGoal, BareClients.Task floor) {
       this.text = text;
       this.smallGoal = smallGoal;
       this.largeGoal = largeGoal;
+      this.floor = floor;
     }
   }
 
@@ -58,6 +64,7 @@ public final class ResticBench {
   private final int keys;
   private final ListMultimap<Work, Run> ours = ArrayListMultimap.create();
   private final ListMultimap<Work, Run> theirs = ArrayListMultimap.create();
+  private final ListMultimap<Work, MeasuredProcess> floors = ArrayListMultimap.create();
   private long databaseBytes;
 
   private ResticBench(Path restic, int keys) {
@@ -73,7 +80,7 @@ public final class ResticBench {
     int rounds = Integer.parseInt(arguments[2]);
     List<Integer> sizes = Arrays.stream(arguments).skip(3).map(Integer::valueOf).toList();
     System.out.println(
-        "| work | database | Lodestone | peer | ratio | goal met | Lodestone's MiB"
+        "| work | database | Lodestone | peer | floor | ratio | goal met | Lodestone's MiB"
             + " | CPU s: Lodestone + servers | CPU s: peer + servers |");
     for (int keys : sizes.isEmpty() ? DEFAULT_KEYS : sizes) {
       ResticBench bench = new ResticBench(restic, keys);
@@ -115,6 +122,7 @@ public final class ResticBench {
             () ->
                 script(
                     setup, "\"$ETCDCTL\" snapshot save s.db; \"$RESTIC\" backup s.db; rm s.db")));
+    floors.put(work, floor(setup, work.floor));
   }
 
   private void restore(BucketSetup setup, Work work) throws Exception {
@@ -138,6 +146,42 @@ public final class ResticBench {
       databaseBytes = Files.size(database);
     }
     Bench.delete(restored);
+    floors.put(work, floor(setup, work.floor));
+  }
+
+  /**
+   * Runs {@link BareClients} through the launcher, so that it has the JVM options and the class
+   * archive of the real command. Java takes the launcher's own main class for an argument.
+   */
+  private static MeasuredProcess floor(BucketSetup setup, BareClients.Task task)
+      throws IOException, InterruptedException {
+    List<String> jars;
+    try (Stream<Path> files = Files.list(LIBRARIES)) {
+      jars = files.map(Path::toString).filter(name -> name.endsWith(".jar")).sorted().toList();
+    }
+    Map<String, String> variables = new HashMap<>(setup.environment());
+    variables.put(
+        "LODESTONE_JAVA_OPTS",
+        String.join(
+            " ",
+            // Unlike the default, this fails if the archive does not fit the class path.
+            "-Xshare:on -cp",
+            LIBRARIES.resolve("libraries.jar")
+                + ":"
+                + String.join(":", jars)
+                + ":dev/bench/target/classes",
+            BareClients.class.getName(),
+            task.name(),
+            String.join(",", setup.etcd.endpoints()),
+            setup.bucket.endpoint(),
+            setup.bucket.bucket(),
+            setup.folder.toString()));
+    return MeasuredProcess.of(
+        setup.folder,
+        variables,
+        task == BareClients.Task.DOWNLOAD
+            ? List.of("./lodestone", "restore")
+            : List.of("./lodestone", "backup", "run", "--until-caught-up"));
   }
 
   private MeasuredProcess script(BucketSetup setup, String script)
@@ -193,11 +237,12 @@ public final class ResticBench {
             keys >= MANY_KEYS ? work.largeGoal : work.smallGoal);
     return String.format(
         Locale.ROOT,
-        "| %s | %d MiB | %s | %s | %.2f | %s | %d | %s | %s |",
+        "| %s | %d MiB | %s | %s | %s | %.2f | %s | %d | %s | %s |",
         work.text,
         databaseBytes >> 20,
         PeerComparison.spread(times.ours()),
         PeerComparison.spread(times.theirs()),
+        PeerComparison.spread(floors.get(work)),
         times.ratio(),
         times.verdict(),
         times.ours().stream().mapToLong(MeasuredProcess::peakBytes).max().orElseThrow() >> 20,
