@@ -27,7 +27,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Upgrades the Debian package on three machines with agents and automatic repair, while the bucket
- * is away. The earlier package is that of {@link KubeadmLab#installPreviousLodestone}.
+ * is away. One machine also keeps an unencrypted repository on its disk. The earlier package is
+ * that of {@link KubeadmLab#installPreviousLodestone}.
  */
 @NullMarked
 @Tag("slow")
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ClusterUpgradeTest {
   private static final String KEY = "/setting";
+  private static final String PLAIN = " --config /var/backups/plain/agent.yaml";
   private static final String JOURNALS =
       "find /var/lib/lodestone /var/tmp -path '*/lodestone-journal.*' -name '*.journal'";
 
@@ -63,6 +65,8 @@ final class ClusterUpgradeTest {
         "sudo -E lodestone init s3://backups/prod --service --auto-repair"
             + " --hosts admin@cp2,admin@cp3");
     backUp("stored");
+    first.asAdmin(
+        "sudo lodestone init /var/backups/plain/repository --no-encryption --yes" + PLAIN);
   }
 
   @AfterEach
@@ -79,8 +83,9 @@ final class ClusterUpgradeTest {
       upgrade(lab.machine(host));
     }
     long afterUpgrade = putIntoJournal("after-upgrade");
+    assertPlainBackupContinues("after-upgrade");
 
-    // From here on, only the journal has those two writes.
+    // From here on, the agents' backup has those two writes only in the journal.
     for (String host : FOUNDERS) {
       lab.machine(host).run("systemctl stop etcd; rm -r /var/lib/etcd/*");
     }
@@ -93,6 +98,7 @@ final class ClusterUpgradeTest {
     assertThat(valueInBackup(afterUpgrade)).contains("after-upgrade");
 
     backUp("recovered");
+    assertPlainBackupContinues("recovered");
     assertRepairsItself(lab.machine("cp3"));
     client.assertServes(KEY, "recovered");
     first.asAdmin("sudo lodestone status && sudo lodestone restore drill");
@@ -101,6 +107,11 @@ final class ClusterUpgradeTest {
   private void backUp(String value) throws Exception {
     client.put(KEY, value);
     first.awaitSuccess("lodestone backup get " + KEY + " | grep -w " + value);
+  }
+
+  private void assertPlainBackupContinues(String value) throws Exception {
+    first.asAdmin("sudo lodestone backup run --until-caught-up" + PLAIN);
+    assertThat(first.asAdmin("sudo lodestone backup get " + KEY + PLAIN)).contains(value);
   }
 
   private String valueInBackup(long revision) throws Exception {
