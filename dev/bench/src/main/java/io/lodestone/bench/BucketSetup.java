@@ -92,8 +92,12 @@ final class BucketSetup implements AutoCloseable {
     completeSettings();
   }
 
-  /** Adds a spool directory and a metrics port to what {@code init} has written. */
+  /**
+   * Adds a spool directory and a metrics port to what {@code init} has written, and lets a
+   * benchmark change to a new repository.
+   */
   void completeSettings() throws IOException {
+    editSettings("create-repository: false", "create-repository: true");
     editSettings(
         "(?m)^clusters:",
         "spool-directory: " + folder + "\nlisten: 127.0.0.1:" + metricsPort + "\nclusters:");

@@ -78,7 +78,6 @@ public final class ImpactBench {
       // A drill of the large database would only take time.
       setup.init(setup.folder.resolve("repository/empty").toString());
       setup.editSettings("/empty", "/large");
-      setup.editSettings("create-repository: false", "create-repository: true");
       new Load(setup.etcd.channel(0)).fill(Integer.parseInt(arguments[1]), 1_024, 128);
       setup.run("backup", "snapshot");
       try (PacedWriter writer =

@@ -99,7 +99,6 @@ public final class ResticBench {
     // Both keys are made once, so that is not timed. Our init also backs up the empty cluster.
     setup.init(setup.address("empty-cluster", setup.bucket.endpoint()));
     setup.editSettings("empty-cluster", "lodestone");
-    setup.editSettings("create-repository: false", "create-repository: true");
     MeasuredProcess unused = script(setup, "\"$RESTIC\" init");
 
     Load load = new Load(setup.etcd.channel(0));
