@@ -34,6 +34,7 @@ import io.lodestone.repository.notes.LineageNotes;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.recovery.RecoveryRecords;
@@ -50,6 +51,7 @@ import io.lodestone.repository.write.TakeoverTimeout;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -58,6 +60,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -151,6 +154,31 @@ final class AuthenticationTest {
         .isInstanceOfSatisfying(
             UnauthenticatedException.class, e -> assertThat(e.hint()).startsWith("revision 30 "));
     assertThat(restore(KEYS, 30)).isEqualTo(truth.at(30));
+  }
+
+  /** As after many starts of an agent that could store nothing. */
+  @Test
+  void readsEachOfManyClaimsOnlyFewTimes() throws Exception {
+    truth.backUp(store, KEYS, 10, 30);
+    int claims = 60;
+    for (int i = 0; i < claims; i++) {
+      forger.appendClaim();
+    }
+    AtomicInteger reads = new AtomicInteger();
+    ObjectStore counted =
+        new ForwardingStore(store) {
+          @Override
+          public InputStream read(String name, long offset, long length) throws IOException {
+            reads.incrementAndGet();
+            return super.read(name, offset, length);
+          }
+        };
+
+    assertThat(truth.continueBackup(counted, KEYS, 0, 40)).isEqualTo(LINEAGE);
+    assertThat(reads.getAndSet(0)).isLessThan(8 * claims);
+    assertThat(State.restoredFrom(new RepositorySource(Repository.open(counted, KEYS), LINEAGE)))
+        .isEqualTo(truth.at(40));
+    assertThat(reads).hasValueLessThan(8 * claims);
   }
 
   @Test

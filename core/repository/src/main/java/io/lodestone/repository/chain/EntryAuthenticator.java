@@ -52,6 +52,9 @@ final class EntryAuthenticator {
   @GuardedBy("walking")
   private final Map<Sha256, Boolean> chained = new HashMap<>();
 
+  /** Without these, each of many CLAIMs in a row would lead to a reading of all before it. */
+  private final Set<Sha256> readableMarkers = ConcurrentHashMap.newKeySet();
+
   private final Set<Sha256> checkedPlainHeaders = ConcurrentHashMap.newKeySet();
 
   EntryAuthenticator(EntryLog stored) {
@@ -131,8 +134,10 @@ final class EntryAuthenticator {
   }
 
   private boolean repeatsReadableState(OpenedObject<EntryHeader> marker) throws IOException {
+    List<Sha256> passed = new ArrayList<>();
     OpenedObject<EntryHeader> entry = marker;
-    while (isMarker(entry.header())) {
+    while (isMarker(entry.header()) && !readableMarkers.contains(entry.hash())) {
+      passed.add(entry.hash());
       Optional<OpenedObject<EntryHeader>> before = before(entry);
       if (before.isEmpty() || !repeats(entry.header(), before.get().header())) {
         return false;
@@ -140,7 +145,13 @@ final class EntryAuthenticator {
       entry = before.get();
     }
     Kind kind = entry.header().kind();
-    return (kind == Kind.BASE || kind == Kind.SEGMENT) && isReadable(entry);
+    boolean readable =
+        readableMarkers.contains(entry.hash())
+            || ((kind == Kind.BASE || kind == Kind.SEGMENT) && isReadable(entry));
+    if (readable) {
+      readableMarkers.addAll(passed);
+    }
+    return readable;
   }
 
   private static boolean repeats(EntryHeader marker, EntryHeader before) {
