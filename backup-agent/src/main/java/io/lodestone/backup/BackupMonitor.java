@@ -107,7 +107,7 @@ final class BackupMonitor implements AutoCloseable {
     PeriodicTasks.withFixedDelay(thread, LOOK_EVERY, () -> attempt(this::look));
   }
 
-  /** Audits {@code lineage}, which has a base, at once and from now on. Returns at once. */
+  /** Makes all later rounds audit {@code lineage}, which has a base. Returns at once. */
   void watch(Lineage lineage) {
     thread.execute(
         () -> {
@@ -118,7 +118,6 @@ final class BackupMonitor implements AutoCloseable {
           // Also at a start, since the last agent may have died directly after its base.
           locksNeedRenewal = true;
         });
-    auditSoon();
   }
 
   void auditSoon() {
@@ -133,6 +132,7 @@ final class BackupMonitor implements AutoCloseable {
 
   /** Waits for the rounds that were requested, and runs a last one. */
   void finish() throws InterruptedException {
+    thread.execute(() -> watched.ifPresent(lineage -> lineage.audit.expectLastRound()));
     auditSoon();
     thread.shutdown();
     boolean unused = thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);

@@ -215,18 +215,34 @@ final class BackupSession {
     flushPending();
   }
 
+  /**
+   * If the log had reached the target before this session, stores that the cluster was still there
+   * at a later time. Otherwise the backup of an idle cluster would look ever older.
+   *
+   * @param at a time before the cluster was asked for its revision
+   */
+  void storeTimeIfUnchanged(long target, Instant at) throws IOException, InterruptedException {
+    if (phase == Phase.FOLLOWING && position == Position.START && completeRevision == target) {
+      takeMissedCompaction();
+      take(new Complete(target, at));
+      flush();
+    }
+  }
+
   private void takeMissedCompaction(StreamItem next, long target)
       throws IOException, InterruptedException {
     if (next instanceof BaseStart || next instanceof Compaction) {
       missedCompaction = Optional.empty();
-    } else if (missedCompaction.isPresent()
-        && next instanceof RevisionRecord row
-        && row.main() >= target) {
-      if (missedCompaction.get().scheduled() <= completeRevision) {
-        take(missedCompaction.get());
-      }
-      missedCompaction = Optional.empty();
+    } else if (next instanceof RevisionRecord row && row.main() >= target) {
+      takeMissedCompaction();
     }
+  }
+
+  private void takeMissedCompaction() throws IOException, InterruptedException {
+    if (missedCompaction.isPresent() && missedCompaction.get().scheduled() <= completeRevision) {
+      take(missedCompaction.get());
+    }
+    missedCompaction = Optional.empty();
   }
 
   private void advanceBase() throws IOException, InterruptedException {

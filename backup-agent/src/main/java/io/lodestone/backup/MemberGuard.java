@@ -220,8 +220,9 @@ final class MemberGuard implements AutoCloseable {
       ClusterSurvey survey = surveyPeers().orElseGet(() -> Voters.survey(cluster));
       singleVoter = survey.voterIds().size() < 2;
       hasLeader = !survey.withLeader().isEmpty();
-      long baseSeq = new MemberChecks(repository.log(compared)).newestBaseSeq();
       boolean putOff = scan.isEmpty() && enabled && !policy.get().allowsHashing(survey);
+      // Only members that were compared can agree on a base.
+      long baseSeq = putOff ? 0 : new MemberChecks(repository.log(compared)).newestBaseSeq();
       scanTimeLimit = policy.get().scanTimeLimit(survey);
       if (!putOff) {
         warnOfUnreachable(survey);

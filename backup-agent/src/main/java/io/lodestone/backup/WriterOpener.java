@@ -70,7 +70,7 @@ record WriterOpener(
     }
     // The recorded verdict costs less, and a standby asks every second. The monitor audits later.
     Optional<BackupVerdict> damaged =
-        damaged(BackupVerdict.read(repository, newest.get())).isPresent()
+        BackupVerdict.isNewestDamaged(repository, newest.get())
             ? audited(newest.get())
             : Optional.empty();
     if (damaged.isPresent()) {
@@ -86,11 +86,8 @@ record WriterOpener(
 
   /** A fresh verdict, if it says that the newest point is damaged. Objects may have come back. */
   private Optional<BackupVerdict> audited(Lineage lineage) throws IOException {
-    return damaged(new BackupAudit(repository, lineage, writing.clock()).run());
-  }
-
-  private static Optional<BackupVerdict> damaged(BackupVerdict verdict) {
-    return Optional.of(verdict).filter(one -> one.has(BackupVerdict.Kind.NEWEST_DAMAGED));
+    return Optional.of(new BackupAudit(repository, lineage, writing.clock()).run())
+        .filter(verdict -> verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED));
   }
 
   private RepositoryWriter openNewest(TakeoverTimeout timeout) throws IOException {

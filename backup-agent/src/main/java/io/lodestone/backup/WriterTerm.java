@@ -23,6 +23,7 @@ import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -187,6 +188,7 @@ final class WriterTerm implements AutoCloseable {
     }
     OptionalWrites.tryWrite("the owner", LOG::warn, () -> setup.ownership().record(lineage));
     monitor.watch(lineage);
+    monitor.auditSoon();
     comparisons.compareSoon(lineage);
   }
 
@@ -228,7 +230,12 @@ final class WriterTerm implements AutoCloseable {
           .addKeyValue("revision", revision)
           .log("appending to the log");
       progress.resume(writer.lineage(), revision);
-      end.ifPresent(known -> monitor.watch(writer.lineage()));
+      if (end.isPresent()) {
+        monitor.watch(writer.lineage());
+        if (stopCondition != StopCondition.CATCH_UP) {
+          monitor.auditSoon(); // A catch-up ends soon, with an audit.
+        }
+      }
       if (!uploadBacklog()) {
         return;
       }
@@ -238,6 +245,7 @@ final class WriterTerm implements AutoCloseable {
       Optional<Reason> firstBase = start.base();
       firstBase.ifPresent(reason -> bases.yieldToStream());
       long compacted = firstBase.isEmpty() ? compactRevision(start.members()) : -1;
+      Instant asked = clock.instant();
       long target = target(start.members());
       if (stopCondition != StopCondition.FOLLOW) {
         // It begins only now, so that it covers every revision up to the target.
@@ -255,6 +263,7 @@ final class WriterTerm implements AutoCloseable {
         session = session(stream, hashScheduler, bases);
         session.storeCompactionAtTarget(compacted);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
+        session.storeTimeIfUnchanged(target, asked);
       }
       if (stopCondition != StopCondition.FOLLOW) {
         guard.finishScan(this::mustEnd);

@@ -10,6 +10,7 @@ import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.repository.FencedException;
 import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.lookup.SelectedRows;
@@ -18,6 +19,8 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.point.LogTail;
+import io.lodestone.repository.source.RepositorySource;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -31,11 +34,14 @@ import java.util.Iterator;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Tag("ci")
@@ -104,6 +110,25 @@ final class BackupTest {
     assertThat(backup().untilCaughtUp().run())
         .extracting(BackupReport::resumedAt, BackupReport::durable, BackupReport::bases)
         .containsExactly(first, second, 0L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void catchUpRecordsThatIdleClusterIsUnchanged(boolean ofPrefix) throws Exception {
+    Supplier<Backup> next = () -> ofPrefix ? backup().prefix("a") : backup();
+    long revision = put("a");
+    Lineage lineage = next.get().snapshot().run().lineage();
+    Instant between = Instant.now();
+
+    assertThat(next.get().untilCaughtUp().run())
+        .extracting(BackupReport::durable, BackupReport::records, BackupReport::bases)
+        .containsExactly(revision, 0L, 0L);
+
+    try (Repository stored = Repository.open(ObjectStores.open(repository()))) {
+      assertThat(LogTail.read(stored.log(lineage)).orElseThrow().at())
+          .isBetween(between, Instant.now());
+      assertThat(new RepositorySource(stored, lineage).at(between).revision()).isEqualTo(revision);
+    }
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.resolve.LineageResolver;
 import io.lodestone.repository.storage.Repository;
+import io.lodestone.repository.verdict.PresenceCheck.Budget;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -36,10 +37,12 @@ import java.util.stream.Stream;
  */
 public final class BackupAudit {
 
-  /** The most entries that the first round reads, and each later one. */
-  private static final int FIRST_READS = 32;
+  private static final Budget FIRST_ROUND = new Budget(32, Long.MAX_VALUE);
+  private static final Budget LATER_ROUND = new Budget(200, Long.MAX_VALUE);
 
-  private static final int LATER_READS = 200;
+  /** A backup from cron must not download the log since the base each time. */
+  private static final Budget ONLY_ROUND =
+      new Budget(FIRST_ROUND.entries() + LATER_ROUND.entries(), 4 << 20);
 
   /** Every so many rounds also check the ranges before the newest, and the other lineages. */
   private static final int ROUNDS_PER_HISTORY = 30;
@@ -57,6 +60,7 @@ public final class BackupAudit {
   private final LateRevisionFinder lateFinder;
   private Optional<LateRevisions> late = Optional.empty();
   private long rounds;
+  private Budget budget = FIRST_ROUND;
   private boolean buildRecorded;
   private List<String> landmarks = List.of();
 
@@ -68,6 +72,11 @@ public final class BackupAudit {
     this.restoredLosses = new RestoredLosses(repository.origins(), lineage);
     this.lateFinder = new LateRevisionFinder(repository, lineage);
     this.bucket = new BucketWatch(opened, clock);
+  }
+
+  /** Says that no round follows the next one, which then cannot leave entries for later. */
+  public void expectLastRound() {
+    budget = rounds == 0 ? ONLY_ROUND : LATER_ROUND;
   }
 
   /** Runs a round, and writes nothing. */
@@ -129,9 +138,10 @@ public final class BackupAudit {
     Set<Damage> damage = new LinkedHashSet<>(stillThere(log, last));
     if (index.newest().isPresent()) {
       RecoverableRange newest = index.newest().get();
-      damage.addAll(presence.checkNewest(log, newest, rounds == 0 ? FIRST_READS : LATER_READS));
+      damage.addAll(presence.checkNewest(log, newest, budget));
       landmarks = landmarks(log.names(), newest.base());
     }
+    budget = LATER_ROUND;
     boolean withHistory = rounds++ % ROUNDS_PER_HISTORY == 0;
     // Damage makes an older range the newest that can be restored, so that has to be checked too.
     if (withHistory || !damage.isEmpty() || !index.damage().isEmpty()) {

@@ -235,4 +235,13 @@ public record BackupVerdict(
     return new VerdictReader(log, Optional.empty())
         .read(RecoveryPointIndex.read(log, newest -> true), audit);
   }
+
+  /** Whether {@link #read} would report that the newest point is damaged. Takes fewer requests. */
+  public static boolean isNewestDamaged(Repository repository, Lineage lineage) throws IOException {
+    EntryLog log = repository.forReport().log(lineage);
+    RecoveryPointIndex index = RecoveryPointIndex.read(log, newest -> true);
+    List<Damage> damage =
+        new VerdictReader(log, Optional.empty()).knownDamage(index, new CheckResults(log).audit());
+    return VerdictReader.isNewestDamaged(index, damage);
+  }
 }

@@ -54,6 +54,13 @@ final class PresenceCheck {
 
   private static final int MOST_IN_BATCH = 16;
 
+  /**
+   * What a round may read of the entries that are not known yet.
+   *
+   * @param wholeBytes after the newest entries of this total size, only headers are read
+   */
+  record Budget(int entries, long wholeBytes) {}
+
   /** An entry or a span as a listing shows it. */
   private record Listed(String name, long firstSeq, long lastSeq, long sizeBytes) {
     boolean isSpan() {
@@ -72,12 +79,8 @@ final class PresenceCheck {
   /** Where the next window of the newest range begins. */
   private long cursor;
 
-  /**
-   * Checks the base of the newest range, and the next window of its entries.
-   *
-   * @param reads how many entries may be read that are not known yet
-   */
-  public List<Damage> checkNewest(EntryLog log, RecoverableRange range, int reads)
+  /** Checks the base of the newest range, and the next window of its entries. */
+  public List<Damage> checkNewest(EntryLog log, RecoverableRange range, Budget budget)
       throws IOException {
     long base = range.base().seq();
     knownByFirstSeq.headMap(base).clear();
@@ -89,7 +92,7 @@ final class PresenceCheck {
     if (from > base) {
       suspects.addAll(withWrongParts(log, base, Map.of(base, parts(log, range.base()))));
     }
-    learn(log, window, reads, suspects);
+    learn(log, window, budget, suspects);
     Map<Long, Map<String, Long>> parts = new HashMap<>();
     if (from == base) {
       parts.put(base, parts(log, range.base()));
@@ -175,14 +178,22 @@ final class PresenceCheck {
   }
 
   /** Reads entries that are not known yet, the newest first. */
-  private void learn(EntryLog log, List<Listed> window, int reads, Set<Long> suspects)
+  private void learn(EntryLog log, List<Listed> window, Budget budget, Set<Long> suspects)
       throws IOException {
     List<Listed> unknown =
         Lists.reverse(window).stream()
             .filter(listed -> known(listed).isEmpty())
             .filter(listed -> listed.lastSeq() > forgottenUpTo || listed.isSpan())
-            .limit(reads)
+            .limit(budget.entries())
             .toList();
+    Set<Listed> whole = new HashSet<>();
+    long bytes = 0;
+    for (Listed listed : unknown) {
+      if (bytes < budget.wholeBytes()) {
+        whole.add(listed);
+        bytes += listed.sizeBytes();
+      }
+    }
     long largest =
         unknown.stream()
             .mapToLong(Listed::sizeBytes)
@@ -190,7 +201,8 @@ final class PresenceCheck {
     List<Optional<Learned>> learned = new ArrayList<>();
     EntryLog stored = log.unauthenticated();
     for (List<Listed> batch : Lists.partition(unknown, (int) Math.max(1, BATCH_BYTES / largest))) {
-      learned.addAll(ReadAhead.all(log, batch, listed -> read(stored, listed)));
+      learned.addAll(
+          ReadAhead.all(log, batch, listed -> read(stored, listed, whole.contains(listed))));
     }
     for (int i = 0; i < unknown.size(); i++) {
       if (learned.get(i).isEmpty()) {
@@ -207,8 +219,15 @@ final class PresenceCheck {
   private record Learned(long firstSeq, long lastSeq, Known known) {}
 
   /** Empty if the entry is damaged. */
-  private static Optional<Learned> read(EntryLog log, Listed listed) throws IOException {
+  private static Optional<Learned> read(EntryLog log, Listed listed, boolean whole)
+      throws IOException {
     try {
+      if (!whole) {
+        EntryHeader header = log.header(listed.firstSeq());
+        Known known = new Known(listed.name(), listed.sizeBytes(), parts(log, header));
+        return Optional.of(new Learned(listed.firstSeq(), listed.lastSeq(), known))
+            .filter(any -> listed.sizeBytes() > header.content().bytes());
+      }
       OpenedObject<EntryHeader> entry = log.read(listed.firstSeq());
       EntryHeader header = entry.header();
       return Optional.of(

@@ -93,10 +93,8 @@ final class VerdictReader {
     for (BucketRecord.Fault fault : bucket.map(BucketRecord::faults).orElse(List.of())) {
       add(fault.required() ? Kind.BUCKET_UNSAFE : Kind.BUCKET_LIMITED, fault.text(), fault.hint());
     }
-    Set<Damage> damage = new LinkedHashSet<>(index.damage());
-    audit.ifPresent(last -> damage.addAll(last.damage()));
-    damage.addAll(checks.damage());
-    Optional<Point> restorable = judgeDamage(index, List.copyOf(damage));
+    List<Damage> damage = knownDamage(index, audit);
+    Optional<Point> restorable = judgeDamage(index, damage);
     Optional<Drill> drill = checks.drill();
     drill.ifPresent(this::judgeDrill);
     checks.rehearsal().ifPresent(this::judgeRehearsal);
@@ -131,11 +129,19 @@ final class VerdictReader {
         proof(drill).filter(trusted),
         audit.map(Audit::at),
         findings,
-        List.copyOf(damage),
+        damage,
         comparisons
             .agreed()
             .map(match -> new Proof(match.revision(), Optional.of(match.stateAt()), match.at()))
             .filter(trusted));
+  }
+
+  /** The damage that the headers show, or that a check has recorded. */
+  List<Damage> knownDamage(RecoveryPointIndex index, Optional<Audit> audit) throws IOException {
+    Set<Damage> damage = new LinkedHashSet<>(index.damage());
+    audit.ifPresent(last -> damage.addAll(last.damage()));
+    damage.addAll(checks.damage());
+    return List.copyOf(damage);
   }
 
   /** Reads the small objects of a verdict together, into the cache that {@code log} must have. */
@@ -167,12 +173,7 @@ final class VerdictReader {
           Kind.NO_BASE,
           "nothing can be restored: no base has been completed",
           "keep an agent running until it has taken one");
-    } else if (newest
-        .filter(
-            range ->
-                range.cutBy().isEmpty()
-                    && range.lastSeq() == index.newest().orElseThrow().lastSeq())
-        .isEmpty()) {
+    } else if (isNewestDamaged(index, damage)) {
       add(
           Kind.NEWEST_DAMAGED,
           "the newest point needs a damaged object: " + newestOf(damage).message(),
@@ -183,6 +184,17 @@ final class VerdictReader {
       judgeHistory(damage);
     }
     return newest.map(range -> new Point(range.end().revision(), range.end().at()));
+  }
+
+  static boolean isNewestDamaged(RecoveryPointIndex index, List<Damage> damage) throws IOException {
+    return index
+        .without(damage)
+        .newest()
+        .map(
+            range ->
+                range.cutBy().isPresent()
+                    || range.lastSeq() != index.newest().orElseThrow().lastSeq())
+        .orElse(!damage.isEmpty());
   }
 
   private void judgeHistory(List<Damage> damage) throws IOException {

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.Revision;
+import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.Harm;
 import io.lodestone.repository.Histories;
 import io.lodestone.repository.SimulatedCluster;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.Lineage;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.describe.RepositoryDescriber;
@@ -15,9 +18,15 @@ import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ReadCountingStore;
 import io.lodestone.repository.storage.Repository;
 import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.repository.verify.VerifyReport;
+import io.lodestone.repository.write.RepositoryWriter;
+import io.lodestone.repository.write.TakeoverTimeout;
+import io.lodestone.repository.write.WriterSettings;
+import io.lodestone.repository.write.Writers;
+import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -26,6 +35,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,6 +120,54 @@ final class BackupVerdictTest {
   }
 
   @Test
+  void onlyRoundReadsHeadersOfOlderEntries() throws Exception {
+    int valueBytes = 500_000;
+    int entries = 40;
+    appendLargeEntries(entries, valueBytes);
+    long older = Histories.lastSeq(store) - entries + 5;
+    ReadCountingStore counting = new ReadCountingStore(store);
+
+    assertThat(onlyRound(counting).findings()).isEmpty();
+    assertThat(counting.bytes()).isLessThan((long) entries * valueBytes / 3);
+
+    for (String name : List.of(NAMES.entry(older), Harm.names(store, NAMES.parts()).get(0))) {
+      ObjectStore damaged = Histories.copyOf(store);
+      ByteString whole = ByteString.readFrom(store.read(name, 0, Integer.MAX_VALUE));
+      damaged.overwrite(name, whole.substring(0, whole.size() / 2));
+      assertThat(onlyRound(damaged).damage()).extracting(Damage::object).containsExactly(name);
+    }
+  }
+
+  private void appendLargeEntries(int count, int valueBytes) throws Exception {
+    Random random = new Random(1);
+    try (RepositoryWriter writer =
+        Writers.open(
+            repository,
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.FORCED,
+            WriterSettings.DEFAULT)) {
+      long first = writer.end().orElseThrow().revision() + 1;
+      for (long revision = first; revision < first + count; revision++) {
+        byte[] value = new byte[valueBytes];
+        random.nextBytes(value);
+        KeyValue.Builder row = KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("large"));
+        row.setValue(ByteString.copyFrom(value)).setModRevision(revision);
+        row.setCreateRevision(first).setVersion(revision - first + 1);
+        writer.accept(RevisionRecord.put(new Revision(revision, 0), row.build()));
+        writer.accept(new StreamItem.Complete(revision, cluster.now()));
+        assertThat(writer.commit()).isEqualTo(revision);
+      }
+    }
+  }
+
+  private static BackupVerdict onlyRound(ObjectStore of) throws IOException {
+    BackupAudit audit = new BackupAudit(Repository.open(of), LINEAGE, CLOCK);
+    audit.expectLastRound();
+    return audit.run();
+  }
+
+  @Test
   void aFailedVerificationStaysUntilALaterOnePasses() throws Exception {
     String part = Harm.names(store, NAMES.parts()).get(0);
     ByteString whole = ByteString.readFrom(store.read(part, 0, Integer.MAX_VALUE));
@@ -122,9 +180,11 @@ final class BackupVerdictTest {
             new BackupAudit(repository, LINEAGE, CLOCK).runAndRecord("source", false).restorable())
         .isEmpty();
     assertThat(RepositoryDescriber.restorable(repository, LINEAGE)).isEmpty();
+    assertThat(BackupVerdict.isNewestDamaged(repository, LINEAGE)).isTrue();
 
     assertThat(RepositoryVerifier.verify(repository, VerifyReport.Progress.NONE).isIntact())
         .isTrue();
+    assertThat(BackupVerdict.isNewestDamaged(repository, LINEAGE)).isFalse();
     assertThat(findings()).isEmpty();
     assertThat(BackupVerdict.read(repository, LINEAGE).summary())
         .startsWith("can be restored up to revision 18 ");
