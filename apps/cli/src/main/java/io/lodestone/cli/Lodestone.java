@@ -27,6 +27,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -74,6 +75,9 @@ public final class Lodestone implements Program {
   /** Commands that talk to a cluster, and whose users wait for their end. */
   private static final List<String> SHORT_LIVED_CLIENTS =
       List.of(CtlCommand.NAME, "backup snapshot", "inspect", "migrate verify", "restore", "status");
+
+  /** Flags that make such a command of one that would run until it is stopped. */
+  private static final List<String> SHORT_LIVED_FLAGS = List.of("--until-caught-up", "--once");
 
   private final Shutdown shutdown;
   private final SettingsLocation location;
@@ -139,7 +143,7 @@ public final class Lodestone implements Program {
         return true;
       }
     }
-    return false;
+    return !Collections.disjoint(SHORT_LIVED_FLAGS, List.of(arguments));
   }
 
   /**
