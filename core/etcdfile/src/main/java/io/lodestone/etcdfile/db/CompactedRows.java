@@ -17,16 +17,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class CompactedRows {
   /** A row's revision, and its place in a page. */
-  private static final long ROW_OVERHEAD_BYTES = 33;
+  private static final int ROW_OVERHEAD_BYTES = 33;
 
   private final long compactRevision;
   private final BitSet kept;
   private final double keptShare;
 
-  private CompactedRows(RowScan rows, long compactRevision, BitSet kept) throws IOException {
+  private CompactedRows(long compactRevision, BitSet kept, double keptShare) {
     this.compactRevision = compactRevision;
     this.kept = kept;
-    this.keptShare = measure(rows);
+    this.keptShare = keptShare;
   }
 
   /**
@@ -37,34 +37,27 @@ public final class CompactedRows {
   public static CompactedRows find(RowScan rows, long compactRevision, Path spool)
       throws IOException {
     try (LastRowOfEachKey last = new LastRowOfEachKey(spool)) {
+      long[] all = {0};
+      long[] later = {0};
       rows.scan(
           row -> {
+            int bytes = ROW_OVERHEAD_BYTES + row.value().size();
+            all[0] += bytes;
             if (row.main() > compactRevision) {
-              return false;
+              later[0] += bytes;
+            } else {
+              last.add(row.key(), !row.tombstone() || row.main() == compactRevision, bytes);
             }
-            last.add(row.key(), !row.tombstone() || row.main() == compactRevision);
             return true;
           });
-      return new CompactedRows(rows, compactRevision, last.find());
+      BitSet kept = last.find();
+      double staying = (double) (later[0] + last.foundBytes());
+      return new CompactedRows(compactRevision, kept, all[0] == 0 ? 1 : staying / (double) all[0]);
     }
   }
 
   private boolean stays(RevisionRecord row, int number) {
     return row.main() > compactRevision || row.value().isEmpty() || kept.get(number);
-  }
-
-  private double measure(RowScan rows) throws IOException {
-    long[] all = {0};
-    long[] staying = {0};
-    int[] number = {0};
-    rows.scan(
-        row -> {
-          long bytes = ROW_OVERHEAD_BYTES + row.value().size();
-          all[0] += bytes;
-          staying[0] += stays(row, number[0]++) ? bytes : 0;
-          return true;
-        });
-    return all[0] == 0 ? 1 : (double) staying[0] / (double) all[0];
   }
 
   /** Estimates what remains of a database of this size. */

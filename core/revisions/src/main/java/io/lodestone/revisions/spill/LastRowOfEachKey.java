@@ -7,6 +7,7 @@ import io.lodestone.revisions.files.BulkFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ public final class LastRowOfEachKey implements AutoCloseable {
   private long[] rows = new long[0];
   private int inMemory;
   private int count;
+  private long foundBytes;
 
   private final List<int[]> runs = new ArrayList<>();
   private FileChannel spool;
@@ -60,6 +62,11 @@ public final class LastRowOfEachKey implements AutoCloseable {
 
   /** Takes the next row; {@code live} is false if the row deletes its key. */
   public void add(ByteString key, boolean live) throws IOException {
+    add(key, live, 0);
+  }
+
+  /** The same for a row whose size counts towards {@link #foundBytes}. */
+  public void add(ByteString key, boolean live, int sizeBytes) throws IOException {
     if (count == Integer.MAX_VALUE) {
       throw new LodestoneException(
           "cannot scan more than " + count + " rows at once",
@@ -75,7 +82,7 @@ public final class LastRowOfEachKey implements AutoCloseable {
     ByteBuffer hash = hash(key);
     rows[at] = hash.getLong();
     rows[at + 1] = hash.getLong();
-    rows[at + 2] = (long) count++ << 1 | (live ? 1 : 0);
+    rows[at + 2] = (long) sizeBytes << Integer.SIZE | (long) count++ << 1 | (live ? 1 : 0);
   }
 
   /** Processors have instructions for SHA-256, which makes it faster than SipHash in Java. */
@@ -111,9 +118,10 @@ public final class LastRowOfEachKey implements AutoCloseable {
     }
     runs.add(ends.clone());
     ByteBuffer sorted = ByteBuffer.allocate(inMemory * WORDS * Long.BYTES);
+    LongBuffer words = sorted.asLongBuffer();
     for (int i = 0; i < inMemory; i++) {
       int place = ends[share(rows[WORDS * i])]++;
-      sorted.asLongBuffer().position(WORDS * place).put(rows, WORDS * i, WORDS);
+      words.position(WORDS * place).put(rows, WORDS * i, WORDS);
     }
     write(sorted);
     inMemory = 0;
@@ -121,12 +129,16 @@ public final class LastRowOfEachKey implements AutoCloseable {
 
   /** Without this, all rows of a key that changes often would be in one share, and in memory. */
   private void keepLastOfEachKey() {
-    int[] last =
-        Arrays.stream(lastOfEachKey(rows, inMemory)).filter(row -> row >= 0).sorted().toArray();
-    for (int i = 0; i < last.length; i++) {
-      System.arraycopy(rows, WORDS * last[i], rows, WORDS * i, WORDS);
+    BitSet last = new BitSet(inMemory);
+    for (int row : lastOfEachKey(rows, inMemory)) {
+      if (row >= 0) {
+        last.set(row);
+      }
     }
-    inMemory = last.length;
+    inMemory = 0;
+    for (int row = last.nextSetBit(0); row >= 0; row = last.nextSetBit(row + 1)) {
+      System.arraycopy(rows, WORDS * row, rows, WORDS * inMemory++, WORDS);
+    }
   }
 
   private void write(ByteBuffer bytes) throws IOException {
@@ -138,6 +150,7 @@ public final class LastRowOfEachKey implements AutoCloseable {
   /** The numbers of the rows that are the last of their key, and live. */
   public BitSet find() throws IOException {
     BitSet last = new BitSet(count);
+    foundBytes = 0;
     if (runs.isEmpty()) {
       mark(last, rows, inMemory);
       return last;
@@ -148,6 +161,11 @@ public final class LastRowOfEachKey implements AutoCloseable {
       mark(last, shared, shared.length / WORDS);
     }
     return last;
+  }
+
+  /** The total size of the rows that {@link #find} has returned. */
+  public long foundBytes() {
+    return foundBytes;
   }
 
   private long[] read(int share) throws IOException {
@@ -182,10 +200,11 @@ public final class LastRowOfEachKey implements AutoCloseable {
   }
 
   /** Marks the last row of each key among the first {@code size}, whose numbers ascend. */
-  private static void mark(BitSet last, long[] rows, int size) {
+  private void mark(BitSet last, long[] rows, int size) {
     for (int row : lastOfEachKey(rows, size)) {
       if (row >= 0 && (rows[WORDS * row + 2] & 1) == 1) {
-        last.set((int) (rows[WORDS * row + 2] >>> 1));
+        last.set((int) rows[WORDS * row + 2] >>> 1);
+        foundBytes += rows[WORDS * row + 2] >>> Integer.SIZE;
       }
     }
   }

@@ -25,12 +25,14 @@ final class LastRowOfEachKeyTest {
         for (int i = 0; i < 3_000; i++) {
           ByteString key = ByteString.copyFromUtf8("key-" + random.nextInt(700));
           boolean live = random.nextInt(3) > 0;
-          rows.add(key, live);
+          rows.add(key, live, 1_000_000 + i);
           last.put(key, live ? i : -1);
         }
         BitSet expected = new BitSet();
         last.values().stream().filter(row -> row >= 0).forEach(expected::set);
         assertThat(rows.find()).isEqualTo(expected);
+        assertThat(rows.foundBytes())
+            .isEqualTo(expected.stream().mapToLong(row -> 1_000_000L + row).sum());
       }
     }
     try (var left = Files.list(folder)) {
