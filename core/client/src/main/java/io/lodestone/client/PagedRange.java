@@ -14,8 +14,8 @@ import java.util.Comparator;
  * to one thread.
  *
  * <p>For each page, etcd counts all keys up to the requested end (a million in 0.15 s), and accepts
- * no writes meanwhile. So each page is requested with a nearer end, estimated from how densely the
- * last page's keys lay.
+ * no writes meanwhile. So the range is read in slices. A slice with too many keys is cut where the
+ * density of its first page suggests, and one with less than a page is followed by a wider one.
  */
 public final class PagedRange {
   private static final int FIRST_PAGE = 8;
@@ -36,6 +36,9 @@ public final class PagedRange {
   /** A longer response is refused before it is read, and requested again in smaller pages. */
   private static final int MAX_PAGE_BYTES = 8 << 20;
 
+  /** etcd counts so many keys within a millisecond, which is less than another request takes. */
+  private static final int LARGEST_SLICE = 5_000;
+
   private static final int PAGES_AHEAD = 2;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
   private static final Comparator<ByteString> ORDER =
@@ -48,6 +51,7 @@ public final class PagedRange {
   private ByteString from;
   private ByteString end;
   private int limit = FIRST_PAGE;
+  private long readOfSlice;
   private boolean over;
 
   public PagedRange(EtcdConnection cluster, KeyRange range) {
@@ -124,22 +128,27 @@ public final class PagedRange {
     if (count > 0) {
       limit = keysPerPage(Math.max(1, page.getSerializedSize() / count));
     }
+    readOfSlice += count;
     if (page.getMore()) {
       from = page.getKvs(count - 1).getKey().concat(ZERO);
+      // Older releases of kine take the end for that of a prefix.
+      if (page.getCount() > LARGEST_SLICE && !isOfKine()) {
+        beginSlice(beyond(page.getKvs(0).getKey(), from), end);
+      }
     } else if (end.equals(range.end())) {
       over = true;
-      return;
     } else {
       from = end;
+      beginSlice(siblingsEnd(from, from.size() - (readOfSlice < limit ? 2 : 1), 2), range.end());
     }
-    if (isOfKine()) {
-      return; // Older releases of kine take the end for that of a prefix.
-    }
-    end =
-        within(
-            count > 0
-                ? beyond(page.getKvs(0).getKey(), from)
-                : siblingsEnd(from, from.size() - 2, 2));
+  }
+
+  /** Takes the nearer of two ends. {@link #ZERO} is the end of all keys. */
+  private void beginSlice(ByteString wanted, ByteString farthest) {
+    boolean tooFar =
+        wanted.equals(ZERO) || (!farthest.equals(ZERO) && ORDER.compare(wanted, farthest) >= 0);
+    end = tooFar ? farthest : wanted;
+    readOfSlice = 0;
   }
 
   private static int keysPerPage(long bytesPerKey) {
@@ -185,12 +194,5 @@ public final class PagedRange {
       return 'Z' + 1;
     }
     return of >= 'a' && of <= 'z' ? 'z' + 1 : 0xff;
-  }
-
-  private ByteString within(ByteString candidate) {
-    boolean further =
-        candidate.equals(ZERO)
-            || (!range.isFromKey() && ORDER.compare(candidate, range.end()) >= 0);
-    return further ? range.end() : candidate;
   }
 }

@@ -33,6 +33,7 @@ final class PagedRangeTest {
       new TreeSet<>(ByteString.unsignedLexicographicalComparator());
   private final List<RequestOp> puts = new ArrayList<>();
   private long counted;
+  private int requests;
   private int largestPage;
   private TestCluster cluster;
 
@@ -74,6 +75,7 @@ final class PagedRangeTest {
       RangeResponse page = pages.next(0);
       largestPage = Math.max(largestPage, page.getKvsCount());
       counted += page.getCount();
+      requests++;
       page.getKvsList().stream().map(KeyValue::getKey).forEach(keys::add);
     }
     return keys;
@@ -100,6 +102,18 @@ final class PagedRangeTest {
     assertThat(read(pods))
         .containsExactlyElementsOf(written.stream().filter(pods::contains).toList());
     assertThat(read(KeyRange.prefix(utf8("/none/")))).isEmpty();
+  }
+
+  @Test
+  void readsSparseNumbersInFewRequests() {
+    for (int i = 0; i < 60_000; i++) {
+      put(utf8(String.format(Locale.ROOT, "/pods/ns-%03d/object-%08d", i % 100, 5 * i)), 1);
+    }
+    flush();
+
+    assertThat(read(KeyRange.all())).containsExactlyElementsOf(written);
+    assertThat(requests).isLessThan(3 * written.size() / largestPage);
+    assertThat(counted).isLessThan(10L * written.size());
   }
 
   @Test
