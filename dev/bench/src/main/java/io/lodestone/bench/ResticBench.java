@@ -121,7 +121,7 @@ public final class ResticBench {
             () ->
                 script(
                     setup, "\"$ETCDCTL\" snapshot save s.db; \"$RESTIC\" backup s.db; rm s.db")));
-    floors.put(work, floor(setup, work.floor));
+    floors.put(work, floor(setup, work));
   }
 
   private void restore(BucketSetup setup, Work work) throws Exception {
@@ -145,14 +145,14 @@ public final class ResticBench {
       databaseBytes = Files.size(database);
     }
     Bench.delete(restored);
-    floors.put(work, floor(setup, work.floor));
+    floors.put(work, floor(setup, work));
   }
 
   /**
    * Runs {@link BareClients} through the launcher, so that it has the JVM options and the class
    * archive of the real command. Java takes the launcher's own main class for an argument.
    */
-  private static MeasuredProcess floor(BucketSetup setup, BareClients.Task task)
+  private MeasuredProcess floor(BucketSetup setup, Work work)
       throws IOException, InterruptedException {
     List<String> jars;
     try (Stream<Path> files = Files.list(LIBRARIES)) {
@@ -170,15 +170,17 @@ public final class ResticBench {
                 + String.join(":", jars)
                 + ":dev/bench/target/classes",
             BareClients.class.getName(),
-            task.name(),
+            work.floor.name(),
             String.join(",", setup.etcd.endpoints()),
             setup.bucket.endpoint(),
             setup.bucket.bucket(),
-            setup.folder.toString()));
+            setup.folder.toString(),
+            // Without a compaction, etcd appends the changes to its file.
+            Long.toString(work.compareTo(Work.ALL_CHANGED) < 0 ? 0 : databaseBytes)));
     return MeasuredProcess.of(
         setup.folder,
         variables,
-        task == BareClients.Task.DOWNLOAD
+        work.floor == BareClients.Task.DOWNLOAD
             ? List.of("./lodestone", "restore")
             : List.of("./lodestone", "backup", "run", "--until-caught-up"));
   }
