@@ -40,7 +40,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("ci")
 final class ReverseReplicationTest {
-  private static final int LEASES = 100;
+  /**
+   * The lease guard reads all leases in the background: 100 every second, but so many only every 20
+   * seconds. Its last round ends just before the fence.
+   */
+  private static final int LEASES = 2_000;
+
   private static final String TTL_REQUESTS =
       "grpc_server_started_total{grpc_method=\"LeaseTimeToLive\"";
 
