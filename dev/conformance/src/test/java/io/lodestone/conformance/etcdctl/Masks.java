@@ -15,6 +15,11 @@ import java.util.stream.Collectors;
 final class Masks {
   private static final Pattern ID =
       Pattern.compile("(?<![0-9a-z])([0-9]{15,20}|[0-9a-f]{14,16})(?![0-9a-z])");
+
+  /** A hash or a number. etcd prints a hash without leading zeros, so it can be short. */
+  private static final Pattern MEASURED =
+      Pattern.compile("\\b([0-9a-f]{6,8}|[a-f]*[0-9][0-9a-f]*)\\b|[0-9]+");
+
   private static final String[][] PLAIN = {
     {"\"ts\":(\"[^\"]*\"|[0-9.e+]+)", "\"ts\":TS"},
     {"\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d[0-9.Z+:]*", "TIME"},
@@ -84,6 +89,6 @@ final class Masks {
     masked =
         ID.matcher(masked)
             .replaceAll(found -> ids.computeIfAbsent(found.group(), id -> "ID" + ids.size()));
-    return measured ? masked.replaceAll("\\b[0-9a-f]{6,8}\\b|[0-9]+", "N") : masked;
+    return measured ? MEASURED.matcher(masked).replaceAll("N") : masked;
   }
 }
