@@ -11,6 +11,8 @@ import io.lodestone.repository.copy.RepositoryCopySettings;
 import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.lineage.Succession;
 import io.lodestone.repository.lineage.Successions;
+import io.lodestone.repository.notes.ClusterStart;
+import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.notes.ConfiguredCluster;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.owner.Ownership;
@@ -249,6 +251,23 @@ final class LossAndRestoreTest {
     loseData(0);
     recordRestore(first, 21);
     backUp(new SimulatedCluster(1, 9, now), Reason.REQUESTED, 40);
+
+    assertLost(first);
+  }
+
+  @Test
+  void recognizesRestoreOfPointWithoutKeysByItsBump() throws Exception {
+    recordRestore(first, 10);
+    new ClusterStarts(repository.log(first)).add(new ClusterStart(first, 10, 1_000));
+
+    assertHealthy(backUp(original.restoredEmpty(2, 1_000), Reason.INITIAL, 1));
+  }
+
+  @Test
+  void reportsLossIfEmptyClusterHasAnotherBump() throws Exception {
+    recordRestore(first, 10);
+    new ClusterStarts(repository.log(first)).add(new ClusterStart(first, 10, 1_000));
+    backUp(original.restoredEmpty(2, 2_000), Reason.INITIAL, 1);
 
     assertLost(first);
   }

@@ -52,6 +52,14 @@ public final class SimulatedCluster {
     return restored;
   }
 
+  /** A cluster that was restored from a point without keys, and bumped to {@code start}. */
+  SimulatedCluster restoredEmpty(long newId, long start) {
+    SimulatedCluster restored = restored(newId, 0);
+    restored.rows.add(new RevisionRecord(new Revision(start, 0), false, ByteString.EMPTY));
+    restored.revision = start;
+    return restored;
+  }
+
   public long id() {
     return id;
   }

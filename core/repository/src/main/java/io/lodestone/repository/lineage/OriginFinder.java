@@ -10,6 +10,7 @@ import io.lodestone.repository.format.UnauthenticatedException;
 import io.lodestone.repository.lineage.SharedHistory.Match;
 import io.lodestone.repository.lineage.Succession.Position;
 import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.LineageOrigin.Relation;
@@ -187,12 +188,23 @@ public final class OriginFinder {
     for (Candidate one : candidates) {
       for (long revision : one.restored()) {
         if (revision > latest.map(Finding::revision).orElse(0L)
-            && shared.forksAt(revision, one.index())) {
+            && (shared.forksAt(revision, one.index()) || hasBumpOf(one, revision, shared))) {
           latest = Optional.of(new Finding(Relation.RESTORED, Optional.of(one), revision));
         }
       }
     }
     return latest;
+  }
+
+  /** A point without keys leaves no rows to compare, so only its recorded bump identifies it. */
+  private static boolean hasBumpOf(Candidate one, long revision, SharedHistory shared)
+      throws IOException {
+    Optional<Long> bump = shared.bumpAfterNoKeys(revision);
+    return bump.isPresent()
+        && new ClusterStarts(one.index().log())
+            .list().stream()
+                .anyMatch(
+                    start -> start.revision() == revision && start.startRevision() == bump.get());
   }
 
   private void collect(List<Lineage> all, List<Succession> successions) throws IOException {

@@ -103,6 +103,13 @@ final class SharedHistory {
         && (!after.containsKey(revision) || find(after.get(revision), other) != Match.SAME);
   }
 
+  /** If the base has no key up to this revision, returns the bump that directly follows it. */
+  Optional<Long> bumpAfterNoKeys(long revision) {
+    return Optional.ofNullable(after.get(revision))
+        .filter(row -> row.key().isEmpty() && upTo.getOrDefault(revision, List.of()).isEmpty())
+        .map(RevisionRecord::main);
+  }
+
   /** Whether {@code one} has the change that {@code other} has at a revision. */
   static boolean hasLastChange(RecoveryPointIndex one, RecoveryPointIndex other, long revision)
       throws IOException {
