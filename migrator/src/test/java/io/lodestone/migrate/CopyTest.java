@@ -323,6 +323,23 @@ final class CopyTest {
         .isLessThan(30);
   }
 
+  @Test
+  void renewsLeaseThatDestinationHasWithoutItsKeys() throws Exception {
+    long ttl = 600;
+    long lease = grant(source, ttl);
+    put(source, "leased/k", lease);
+    destination.write(
+        LeaseGrpc.getLeaseGrantMethod(),
+        LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttl).build());
+    await().atMost(TIMEOUT).until(() -> remainingTtls().getMax() < ttl - 3);
+    Stopwatch sinceRun = Stopwatch.createStarted();
+
+    KeyCopy copy = new KeyCopy(once(options("leased/", "leased/")), report -> {});
+
+    assertThat(copy.run(Consent.NONE).result().puts()).isOne();
+    assertThat(remainingTtls().getMin()).isGreaterThan(ttl - sinceRun.elapsed().toSeconds() - 2);
+  }
+
   private LongSummaryStatistics remainingTtls() throws InterruptedException {
     return new LeaseReader(destination)
         .read(destination.leases()).values().stream()

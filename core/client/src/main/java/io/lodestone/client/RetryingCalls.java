@@ -1,5 +1,6 @@
 package io.lodestone.client;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
@@ -59,22 +60,22 @@ public final class RetryingCalls {
 
   /**
    * The same for a call that fails with {@code done} if an earlier attempt, or another client, has
-   * done the same already.
+   * done the same already. Returns false in that case.
    */
-  public void insist(ErrorCode done, Runnable call) throws InterruptedException {
-    boolean unused =
-        insist(
-            () -> {
-              try {
-                call.run();
-                return true;
-              } catch (StoreException e) {
-                if (e.code() == done) {
-                  return false;
-                }
-                throw e;
-              }
-            });
+  @CanIgnoreReturnValue
+  public boolean insist(ErrorCode done, Runnable call) throws InterruptedException {
+    return insist(
+        () -> {
+          try {
+            call.run();
+            return true;
+          } catch (StoreException e) {
+            if (e.code() == done) {
+              return false;
+            }
+            throw e;
+          }
+        });
   }
 
   /** How long the cluster may be unreachable. */

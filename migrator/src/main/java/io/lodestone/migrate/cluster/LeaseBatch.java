@@ -1,6 +1,7 @@
 package io.lodestone.migrate.cluster;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Lists;
 import io.lodestone.api.LeaseId;
 import io.lodestone.concurrent.Threads;
 import java.util.Collection;
@@ -8,17 +9,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /**
  * Runs blocking work for each of many leases, concurrently, so that round trips do not add up. To
- * read TTLs only, use {@link io.lodestone.client.LeaseReader}. Stateless.
+ * read TTLs only, use {@link io.lodestone.client.LeaseReader}. Thread-safe.
  */
 public final class LeaseBatch {
-  private static final int THREADS = 64;
+  private static final int CALLS_AT_ONCE = 64;
+
+  /** A copy has a batch for each transaction, so threads are kept until they are idle a minute. */
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(Threads.daemons("migrate-lease-batch"));
 
   /** A thread-safe call about one lease. */
   public interface Query<T> {
@@ -50,11 +57,13 @@ public final class LeaseBatch {
     if (all.size() <= 1) {
       return all.isEmpty() ? Map.of() : Map.of(all.get(0), query.ask(all.get(0)));
     }
-    ExecutorService threads =
-        Executors.newFixedThreadPool(THREADS, Threads.daemons("migrate-lease-batch"));
+    List<FutureTask<T>> calls =
+        all.stream().map(lease -> new FutureTask<>(() -> query.ask(lease))).toList();
+    Queue<Runnable> waiting = new ConcurrentLinkedQueue<>(calls);
     try {
-      List<Future<T>> calls =
-          all.stream().map(lease -> threads.submit(() -> query.ask(lease))).toList();
+      for (int i = 0; i < Math.min(CALLS_AT_ONCE, calls.size()); i++) {
+        THREADS.execute(() -> runAll(waiting));
+      }
       Map<LeaseId, T> results = new LinkedHashMap<>();
       for (int i = 0; i < all.size(); i++) {
         results.put(all.get(i), calls.get(i).get());
@@ -64,7 +73,14 @@ public final class LeaseBatch {
       Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
       throw new IllegalStateException("a call about a lease has failed", e);
     } finally {
-      threads.shutdownNow();
+      // The last ones first, so that no interrupted thread begins another call.
+      Lists.reverse(calls).forEach(call -> call.cancel(true));
+    }
+  }
+
+  private static void runAll(Queue<Runnable> calls) {
+    for (Runnable call = calls.poll(); call != null; call = calls.poll()) {
+      call.run();
     }
   }
 }

@@ -48,12 +48,13 @@ public final class LeaseCalls {
     return granted > 0 ? OptionalLong.of(granted) : OptionalLong.empty();
   }
 
-  /** Grants the lease unless it exists. */
-  public void grant(LeaseId lease, long ttlSeconds, RetryingCalls calls)
+  /** Grants the lease unless it exists. Returns whether it was new, and so has its whole TTL. */
+  @CanIgnoreReturnValue
+  public boolean grant(LeaseId lease, long ttlSeconds, RetryingCalls calls)
       throws InterruptedException {
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder().setID(lease.value()).setTTL(ttlSeconds).build();
-    calls.insist(
+    return calls.insist(
         ErrorCode.LEASE_EXISTS, () -> cluster.write(LeaseGrpc.getLeaseGrantMethod(), request));
   }
 

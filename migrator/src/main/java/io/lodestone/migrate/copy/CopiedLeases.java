@@ -70,8 +70,11 @@ final class CopiedLeases implements AutoCloseable {
         ttls.keySet(),
         lease -> {
           long ttl = Objects.requireNonNull(ttls.get(lease));
-          grants.grant(lease, ttl, calls);
-          keeper.keep(lease, ttl);
+          if (grants.grant(lease, ttl, calls)) {
+            keeper.keepGranted(lease, ttl);
+          } else {
+            keeper.keep(lease, ttl);
+          }
         });
     kept.addAll(ttls.keySet());
     lost.removeAll(missing);

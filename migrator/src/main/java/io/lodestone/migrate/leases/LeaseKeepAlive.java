@@ -10,17 +10,15 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.migrate.leases.RenewalSchedule.Lane;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,16 +28,14 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class LeaseKeepAlive implements AutoCloseable {
-  /** A lease with so much more time than was granted is one that was seeded for years. */
-  private static final long HELD_SECONDS = 86_400;
-
   private static final Logger log = LoggerFactory.getLogger(LeaseKeepAlive.class);
   private static final Duration TICK = Duration.ofMillis(100);
-  private static final long AMPLE_MILLIS = 30_000;
-  private static final long ASSUMED_TTL_SECONDS = 10;
   private static final long MILLIS_BETWEEN_WARNINGS = 4_000;
 
-  private final Map<LeaseId, Renewal> renewals = new ConcurrentHashMap<>();
+  /** Leases with much time left must not crowd a busy member. */
+  private static final int RELAXED_STREAMS = 8;
+
+  private final RenewalSchedule schedule = new RenewalSchedule();
 
   /** When each unanswered renewal was sent. */
   private final Map<LeaseId, Long> inFlight = new ConcurrentHashMap<>();
@@ -52,39 +48,17 @@ public final class LeaseKeepAlive implements AutoCloseable {
 
   private volatile long nextWarning;
 
-  /** Each has streams of its own, so that none queues behind another. */
-  private enum Lane {
-    /** Short leases. */
-    URGENT(RenewalStreams.USUAL_BATCH / 4, RenewalStreams.MOST_STREAMS),
-    USUAL(RenewalStreams.USUAL_BATCH, RenewalStreams.MOST_STREAMS),
-    /** Leases with much time left, which must not crowd a busy member. */
-    RELAXED(RenewalStreams.USUAL_BATCH, 8);
-
-    final int batchSize;
-    final int streams;
-
-    Lane(int batchSize, int streams) {
-      this.batchSize = batchSize;
-      this.streams = streams;
-    }
-  }
-
-  private record Renewal(long ttlSeconds, long dueMillis) {
-    static Renewal after(long renewedMillis, long ttlSeconds) {
-      return new Renewal(ttlSeconds, renewedMillis + ttlSeconds * 1_000 / 3);
-    }
-
-    long expiryMillis() {
-      return dueMillis + ttlSeconds * 2_000 / 3;
-    }
-  }
-
   public LeaseKeepAlive(EtcdConnection destination) {
     this.calls = new LeaseCalls(destination);
-    this.lanes =
-        Maps.toMap(
-            List.of(Lane.values()),
-            lane -> new RenewalStreams(calls, new Answers(), lane.batchSize, lane.streams));
+    this.lanes = Maps.toMap(List.of(Lane.values()), this::streamsOf);
+  }
+
+  /** Each lane has streams of its own, so that none queues behind another. */
+  private RenewalStreams streamsOf(Lane lane) {
+    int batchSize =
+        lane == Lane.URGENT ? RenewalStreams.USUAL_BATCH / 4 : RenewalStreams.USUAL_BATCH;
+    int streams = lane == Lane.RELAXED ? RELAXED_STREAMS : RenewalStreams.MOST_STREAMS;
+    return new RenewalStreams(calls, new Answers(), batchSize, streams);
   }
 
   public void start() {
@@ -95,68 +69,53 @@ public final class LeaseKeepAlive implements AutoCloseable {
 
   /** Renews {@code lease} from now on, at once for the first time. */
   public void keep(LeaseId lease, long ttlSeconds) {
-    renewals.put(lease, new Renewal(ttlSeconds, now()));
+    schedule.addDue(lease, ttlSeconds, now());
   }
 
   /** The same for a lease that was just granted, and so needs no renewal yet if it is long. */
   public void keepGranted(LeaseId lease, long ttlSeconds) {
-    renewals.put(
-        lease,
-        ttlSeconds < ASSUMED_TTL_SECONDS
-            ? new Renewal(ttlSeconds, now())
-            : Renewal.after(now(), ttlSeconds));
+    if (ttlSeconds < RenewalSchedule.SHORT_TTL_SECONDS) {
+      schedule.addDue(lease, ttlSeconds, now());
+    } else {
+      schedule.addFresh(lease, ttlSeconds, now());
+    }
   }
 
   /** The same for a lease whose TTL is not known. The first renewal tells it. */
   public void keep(LeaseId lease) {
-    renewals.compute(
-        lease,
-        (id, old) -> new Renewal(old == null ? ASSUMED_TTL_SECONDS : old.ttlSeconds(), now()));
+    schedule.addDue(lease, now());
   }
 
   public void drop(LeaseId lease) {
-    renewals.remove(lease);
+    schedule.remove(lease);
   }
 
   /**
    * Whether {@code lease} is renewed. False also if the destination no longer had it at a renewal.
    */
   public boolean keeps(LeaseId lease) {
-    return renewals.containsKey(lease);
+    return schedule.contains(lease);
   }
 
   /** Waits for the answers to all renewals that are due now, but at most for {@code timeout}. */
   public void awaitRenewals(Duration timeout) throws InterruptedException {
     long begin = now();
-    while (now() - begin < timeout.toMillis()
-        && renewals.values().stream().anyMatch(renewal -> renewal.dueMillis() <= begin)) {
+    while (now() - begin < timeout.toMillis() && schedule.hasDueSince(begin)) {
       TimeUnit.MILLISECONDS.sleep(TICK.toMillis() / 4);
     }
   }
 
   private void followLeader() {
-    boolean unused = !renewals.isEmpty() && calls.findLeader();
+    boolean unused = !schedule.isEmpty() && calls.findLeader();
   }
 
   private void renewDue() {
-    long now = now();
-    renewals.entrySet().stream()
-        .filter(
-            entry -> entry.getValue().dueMillis() <= now && !inFlight.containsKey(entry.getKey()))
-        .sorted(Comparator.comparingLong(entry -> entry.getValue().expiryMillis()))
-        .collect(
-            Collectors.groupingBy(
-                entry -> laneOf(entry.getValue(), now),
-                TreeMap::new,
-                Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
-        .forEach((lane, due) -> Objects.requireNonNull(lanes.get(lane)).send(due));
-  }
-
-  private Lane laneOf(Renewal renewal, long now) {
-    if (renewal.expiryMillis() - now > AMPLE_MILLIS) {
-      return Lane.RELAXED;
-    }
-    return renewal.ttlSeconds() < ASSUMED_TTL_SECONDS ? Lane.URGENT : Lane.USUAL;
+    lanes.forEach(
+        (lane, streams) ->
+            streams.send(
+                schedule.due(lane, now(), streams.capacity()).stream()
+                    .filter(lease -> !inFlight.containsKey(lease))
+                    .toList()));
   }
 
   private long now() {
@@ -180,11 +139,8 @@ public final class LeaseKeepAlive implements AutoCloseable {
     public void answered(LeaseId lease, long ttlSeconds) {
       long sent = Objects.requireNonNull(inFlight.get(lease));
       if (ttlSeconds > 0) {
-        renewals.computeIfPresent(
-            lease,
-            (id, old) ->
-                Renewal.after(sent, ttlSeconds < HELD_SECONDS ? ttlSeconds : old.ttlSeconds()));
-      } else if (renewals.remove(lease) != null && !timer.isShutdown()) {
+        schedule.renewed(lease, ttlSeconds, sent);
+      } else if (schedule.remove(lease) && !timer.isShutdown()) {
         log.atWarn()
             .addKeyValue("lease", lease)
             .log("the lease no longer exists on the cluster where it was kept alive");

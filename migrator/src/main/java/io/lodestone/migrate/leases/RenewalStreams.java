@@ -46,16 +46,22 @@ final class RenewalStreams {
   private final LeaseCalls calls;
   private final Listener listener;
   private final int batchSize;
+  private final int streams;
   private final Semaphore sharedStreams;
   private final Semaphore singleStreams = new Semaphore(SINGLE_STREAMS);
   private final Set<LeaseId> stuck = ConcurrentHashMap.newKeySet();
 
   RenewalStreams(LeaseCalls calls, Listener listener, int batchSize, int streams) {
     this.sharedStreams = new Semaphore(streams);
-
+    this.streams = streams;
     this.batchSize = batchSize;
     this.calls = calls;
     this.listener = listener;
+  }
+
+  /** How many due leases are worth offering, with those that are on their way or got stuck. */
+  int capacity() {
+    return streams * batchSize + stuck.size();
   }
 
   /** Sends as many of the leases as there is room for, from the first on. Does not wait. */
